@@ -25,8 +25,8 @@ public interface CatalogSnapshot {
 
   /**
    * Resolves a table name that occurs in the user's own statement. A temporary table of the session
-   * hides a stored table of the same name. Names in the texts of views and policies are not
-   * resolved this way: they always mean the stored table.
+   * hides a stored table of the same name. Table names in the SQL of views and policies are not
+   * resolved this way: they always refer to the stored table.
    */
   default TableName resolveUserName(TableName written) {
     return written;
@@ -36,11 +36,11 @@ public interface CatalogSnapshot {
   Optional<TableSnapshot> table(TableName name);
 
   /**
-   * Reads the metadata of an Iceberg table and pins one of its states. Only tables that this method
-   * has returned can be scanned.
+   * Reads the metadata of an Iceberg table and pins the requested version, such as a snapshot or a
+   * branch. Only tables that this method has returned can be scanned.
    *
    * @throws NyalaException NOT_SUPPORTED if the metadata cannot be used; SEMANTIC_ERROR if the
-   *     table has no such state
+   *     requested version does not exist
    */
   default VersionedTable version(TableSnapshot table, TableVersion version) {
     throw new NyalaException(
@@ -62,9 +62,9 @@ public interface CatalogSnapshot {
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns);
 
   /**
-   * Returns whether it is certain that every file of these partitions holds rows of a single
-   * bucket. If so, rows with equal bucket columns are already together and need no exchange. Pins
-   * the list of files for the rest of the query.
+   * Returns true only if every file of these partitions is known to hold rows of a single bucket.
+   * If so, rows with equal bucket columns are already together and need no exchange. Pins the list
+   * of files for the rest of the query.
    */
   default boolean isBucketed(TableSnapshot table, List<PartitionSnapshot> partitions) {
     return false;
@@ -109,8 +109,8 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the user as whom HDFS is accessed for the files of a table: the user of this snapshot,
-   * or an empty text for the service's own user.
+   * Returns the HDFS user name with which the files of a table are accessed: the user who runs the
+   * query, or an empty string for the service user.
    */
   String hdfsUser(TableName table);
 

@@ -16,7 +16,8 @@ public final class Histogram {
    */
   public Histogram(double[] bounds) {
     if (bounds.length < 2) {
-      throw new IllegalArgumentException("a histogram needs bounds");
+      throw new IllegalArgumentException(
+          "A histogram needs at least 2 bounds, but has " + bounds.length);
     }
     this.bounds = bounds.clone();
   }
@@ -27,7 +28,7 @@ public final class Histogram {
    */
   public double shareBelow(double value, boolean inclusive) {
     int parts = bounds.length - 1;
-    int part = -1; // index of the last bound that the value has passed
+    int part = -1; // Index of the bucket that contains the value.
     while (part < parts && (inclusive ? bounds[part + 1] <= value : bounds[part + 1] < value)) {
       part++;
     }

@@ -10,8 +10,8 @@ import java.util.List;
  * @param rewriting whether queries over the sources may read the view instead
  * @param sources the stored tables that the query reads, also through other views
  * @param builtAt time at which the view's rows were computed
- * @param builtFrom identifies the state of the source files and of the view's files from which the
- *     rows were built; empty if unknown
+ * @param builtFrom identifies the versions of the source files and of the view's own files at the
+ *     last rebuild; empty if unknown
  */
 public record Materialization(
     String originalText,
@@ -20,8 +20,8 @@ public record Materialization(
     Instant builtAt,
     String builtFrom) {
   /**
-   * Table parameter with a digest of the view's files and of its source files at the last rebuild.
-   * It proves that the view is up to date.
+   * Name of the table parameter that stores a digest of the view's files and of its source files at
+   * the last rebuild. The view is up to date while the files still have this digest.
    */
   public static final String PROOF = "nyala.materialization";
 

@@ -8,8 +8,8 @@ import java.util.Map;
 /**
  * The storage format of a table or partition, as the metastore describes it.
  *
- * @param kind the file format that the class names stand for; tables of an UNSUPPORTED format can
- *     be described but neither read nor written
+ * @param kind the file format, derived from the input format and serde class names; tables of an
+ *     UNSUPPORTED format can be described but neither read nor written
  * @param serdeProperties serde parameters such as {@code field.delim}, {@code quoteChar}
  */
 public record StorageFormat(

@@ -3,15 +3,15 @@ package io.nyala.spi.catalog;
 import java.util.Locale;
 
 /**
- * The database that holds the tables of the server itself. No statement can change it, and access
- * is granted only by policies that name it.
+ * The database {@code sys}, which holds the server's system tables. It is read-only, and only
+ * policies that list it by name grant access to it.
  */
 public final class SystemDatabase {
   public static final String NAME = "sys";
 
   private SystemDatabase() {}
 
-  /** Returns whether a name, in any case, is that of the system database. */
+  /** Returns whether the name is that of the system database, ignoring case. */
   public static boolean is(String database) {
     return database.toLowerCase(Locale.ROOT).equals(NAME);
   }

@@ -78,13 +78,14 @@ public record TableSnapshot(
     return kind == TableKind.MATERIALIZED_VIEW;
   }
 
-  /** Returns whether the table is transactional, and of which kind. */
+  /** Returns the transactional kind of the table: none, insert-only or full ACID. */
   public Transactions transactions() {
     return isIceberg() ? Transactions.NONE : Transactions.of(parameters);
   }
 
   /**
-   * Returns whether Iceberg's metadata, and not the metastore, has the table's schema and files.
+   * Returns whether this is an Iceberg table, whose schema and file list come from Iceberg's
+   * metadata files instead of the metastore.
    */
   public boolean isIceberg() {
     return !isView() && "ICEBERG".equalsIgnoreCase(parameters.get("table_type"));
@@ -92,7 +93,8 @@ public record TableSnapshot(
 
   /**
    * Returns whether a query has chosen a snapshot of this Iceberg table by time travel, or one of
-   * its metadata tables. Such states have negative ids, which are unique within one query only.
+   * its metadata tables. In both cases {@code snapshotId} is negative and is unique within one
+   * query only.
    */
   public boolean isTimeTravel() {
     return snapshotId < 0;

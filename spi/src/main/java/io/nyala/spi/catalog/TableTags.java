@@ -10,8 +10,8 @@ import java.util.TreeSet;
 
 /**
  * Reads and writes the tags that are kept in the parameters of a table. The parameter {@code
- * nyala.tags} holds the tags of the table, {@code nyala.tags.<column>} the tags of a column. Names
- * are separated by commas.
+ * nyala.tags} holds the tags of the table, {@code nyala.tags.<column>} the tags of a column. Each
+ * value is a comma-separated list of tag names.
  */
 public record TableTags(Map<String, String> parameters) {
   public static final String KEY = "nyala.tags";

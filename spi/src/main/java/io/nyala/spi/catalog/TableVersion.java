@@ -18,6 +18,6 @@ public sealed interface TableVersion {
   /** The snapshot that was current at a time, with the schema that it was written with. */
   record AsOf(Instant time) implements TableVersion {}
 
-  /** Not the rows of the table, but a table that describes it, such as {@code snapshots}. */
+  /** One of Iceberg's metadata tables, such as {@code snapshots}, instead of the table's rows. */
   record Metadata(String name) implements TableVersion {}
 }

@@ -3,8 +3,8 @@ package io.nyala.spi.catalog;
 /**
  * An Iceberg table in the state that a query has chosen.
  *
- * @param table has the columns of that state
+ * @param table the table, with the columns that it had in the chosen state
  * @param hasCurrentNames whether each of these columns is still in the table under the same name.
- *     Only then do policies, which name the columns of today, fit them
+ *     Policies refer to columns by their current names, so they can be applied only if this is true
  */
 public record VersionedTable(TableSnapshot table, boolean hasCurrentNames) {}

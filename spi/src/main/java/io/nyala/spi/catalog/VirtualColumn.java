@@ -10,14 +10,12 @@ import java.util.Optional;
 
 /**
  * Virtual columns that Hive offers for each row of a stored table. {@code SELECT *} and DESCRIBE
- * leave them out; a query gets them by name. The constants are named as in Hive.
+ * leave them out; a query must select them by name. The constants are named as in Hive.
  */
 public enum VirtualColumn {
   /** The URI of the file that holds the row. */
   INPUT__FILE__NAME,
-  /**
-   * The byte offset at which the row's line begins in the file, as the reader of lines counts it.
-   */
+  /** The byte offset at which the row's line begins in the file, as reported by the line reader. */
   BLOCK__OFFSET__INSIDE__FILE,
   /** Identifies a row of a transactional table; NULL in other tables. */
   ROW__ID,

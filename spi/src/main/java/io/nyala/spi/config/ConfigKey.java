@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param defaultText the default as it would be written in the file; empty if the key must be set
  *     where its component runs
  * @param unit "ms", "bytes", "rows", … or empty
- * @param range description of the allowed values; empty if any text is allowed
+ * @param range description of the allowed values; empty if any string is allowed
  * @param documentation one or more sentences
  */
 public record ConfigKey<T>(
@@ -35,7 +35,8 @@ public record ConfigKey<T>(
   public ConfigKey {
     requireNonNull(parser);
     if (!name.startsWith("nyala.")) {
-      throw new IllegalArgumentException("keys start with nyala.: " + name);
+      throw new IllegalArgumentException(
+          "The configuration key " + name + " must start with 'nyala.'");
     }
   }
 
@@ -44,7 +45,7 @@ public record ConfigKey<T>(
         name, TEXT, Optional.of(defaultText), "", "", documentation, Function.identity());
   }
 
-  /** Creates a key for a text that must be set and must not be empty. */
+  /** Creates a key for a string that must be set and must not be empty. */
   public static ConfigKey<String> requiredString(String name, String documentation) {
     return new ConfigKey<>(
         name,

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Configuration keys that were removed, with the advice what to set instead. A process does not
+ * Configuration keys that were removed, each with advice on what to set instead. A process does not
  * start with a site file that holds a removed key, because the setting would otherwise be ignored
  * silently.
  */

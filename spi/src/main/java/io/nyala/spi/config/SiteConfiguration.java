@@ -50,8 +50,9 @@ public final class SiteConfiguration {
    * fails at start instead of being ignored.
    *
    * @param known the keys that this process accepts
-   * @throws NyalaException INVALID_CONFIGURATION. The message names each unknown key with its
-   *     replacement or the most similar known key, or it names the first invalid value.
+   * @throws NyalaException INVALID_CONFIGURATION. The message lists each unknown key with its
+   *     replacement or the most similar known key. If all keys are known, it reports the first
+   *     invalid value.
    */
   public void requireOnly(Collection<ConfigKey<?>> known) {
     Set<String> names = known.stream().map(ConfigKey::name).collect(Collectors.toSet());

@@ -2,8 +2,8 @@ package io.nyala.spi.error;
 
 /**
  * All errors that a client can see. Clients parse {@code sqlState} and {@code vendorCode}, so both
- * equal what HiveServer2 answers where it has the same error. Never reuse a code. Add new codes at
- * the end of their group.
+ * match HiveServer2's values for every error that HiveServer2 also has. Never reuse a code. Add new
+ * codes at the end of their group.
  */
 public enum ErrorCode {
   // Codes of Hive, observed on HiveServer2 4.0.1
@@ -105,7 +105,9 @@ public enum ErrorCode {
   NO_EXECUTORS(ErrorKind.RESOURCE, "58000", 50103),
   SHUTTING_DOWN(ErrorKind.RESOURCE, "57P01", 50104),
   SPILL_LIMIT(ErrorKind.RESOURCE, "53100", 50105),
-  /** The values of one batch are too long together. Fetching fewer rows at a time may help. */
+  /**
+   * The total size of the values in one batch is too large. Fetching fewer rows at a time may help.
+   */
   BATCH_TOO_LARGE(ErrorKind.RESOURCE, "53200", 50106),
   EXECUTOR_LOST(ErrorKind.EXTERNAL, "58000", 50201),
   STORAGE_ERROR(ErrorKind.EXTERNAL, "58030", 50202),

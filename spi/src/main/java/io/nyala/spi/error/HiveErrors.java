@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /**
  * Creates errors in the wording of HiveServer2 4.0.1. Clients and scripts parse these phrases, so
- * they must not change, and no other production code spells them out.
+ * they must not change, and no other production class contains them.
  */
 public final class HiveErrors {
   /** Prefix of the error message that a client gets when a statement fails to compile. */
@@ -58,7 +58,10 @@ public final class HiveErrors {
     return new NyalaException(code, "SemanticException " + text);
   }
 
-  /** Creates a semantic error that Hive wraps in a second one, so that both names appear. */
+  /**
+   * Creates a semantic error that Hive wraps in a second one, so that the exception name appears
+   * twice in the message.
+   */
   public static NyalaException wrappedSemantic(String text) {
     return semantic("org.apache.hadoop.hive.ql.parse.SemanticException: " + text);
   }
@@ -87,7 +90,10 @@ public final class HiveErrors {
     return withCause(ddlTask(code, text), cause);
   }
 
-  /** Creates the error of a DDL task with Hive's general return code, whatever {@code code} is. */
+  /**
+   * Creates the error of a DDL task whose message shows Hive's general return code, 40000, instead
+   * of the vendor code of {@code code}.
+   */
   public static NyalaException generalDdlTask(ErrorCode code, String text) {
     return task(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK, text);
   }
@@ -125,7 +131,10 @@ public final class HiveErrors {
     return withCause(accessDenied(user, text), cause);
   }
 
-  /** Returns the text for {@link #accessDenied} that names a privilege and its object. */
+  /**
+   * Returns the text for {@link #accessDenied} that states which privilege is missing on which
+   * object.
+   */
   public static String lacksPrivilege(Object privilege, Object object) {
     return "does not have [" + privilege + "] privilege on [" + object + "]";
   }
@@ -140,12 +149,15 @@ public final class HiveErrors {
     return message.contains(DDL_TASK);
   }
 
-  /** Returns whether the message already names the phase in which the statement failed. */
+  /**
+   * Returns whether the message already starts with the phase in which the statement failed, such
+   * as {@link #WHILE_COMPILING}.
+   */
   public static boolean namesPhase(String message) {
     return message.startsWith("Error while ");
   }
 
-  /** Removes the start that {@link #parse} or {@link #semantic} gave to a message. */
+  /** Removes the prefix that {@link #parse} or {@link #semantic} added to a message. */
   public static String withoutCompilerPrefix(String message) {
     return COMPILER_PREFIX.matcher(message).replaceFirst("");
   }

@@ -3,7 +3,7 @@ package io.nyala.spi.error;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The exception that carries errors across modules to the client. The message names what failed,
+ * The exception that carries errors across modules to the client. The message states what failed,
  * the object and the remedy, and holds nothing that the user may not see. Causes are logged and
  * never sent to clients.
  */
@@ -32,8 +32,8 @@ public final class NyalaException extends RuntimeException {
   /**
    * Returns the same error, marked as coming from an expression in the text of a view or a policy.
    *
-   * @param place names the view or policy, as {@link
-   *     io.nyala.spi.expression.Expression.Call#origin} does
+   * @param place the name of the view or policy, in the form of {@link
+   *     io.nyala.spi.expression.Expression.Call#origin}
    */
   public NyalaException from(String place) {
     return origin.equals(place)
@@ -42,7 +42,7 @@ public final class NyalaException extends RuntimeException {
   }
 
   /**
-   * Returns the name of the view or policy whose expression failed, as the planner names it. Empty
+   * Returns the name of the view or policy whose expression failed, as set by the planner. Empty
    * for errors of the statement's own expressions and for all other errors. If it is not empty, the
    * message may hold values that the user may not see.
    */

@@ -3,7 +3,7 @@ package io.nyala.spi.expression;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** An immutable run of bytes that is equal by content, for BINARY literals. */
+/** An immutable byte sequence that is compared by content. Used for BINARY literals. */
 public final class ByteString {
   private final byte[] bytes;
 

@@ -64,9 +64,9 @@ public sealed interface Expression {
    * {@code name} (lower case) and the exact types of the arguments. The arguments already have the
    * types that the overload declares; the call casts nothing.
    *
-   * @param origin the view or policy whose text contains the call, as the planner names it; empty
-   *     for the statement's own text. Errors of the call carry it. Two calls that differ only in
-   *     their origin are equal, because they compute the same value.
+   * @param origin the name of the view or policy whose SQL contains the call; empty if the call is
+   *     part of the user's statement. Errors of the call report this origin. Two calls that differ
+   *     only in their origin are equal, because they compute the same value.
    */
   record Call(String name, DataType type, List<Expression> arguments, String origin)
       implements Expression {

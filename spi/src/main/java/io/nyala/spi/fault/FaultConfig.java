@@ -6,7 +6,10 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.List;
 
-/** Configuration of fault injection. It is off unless two keys are set. */
+/**
+ * Configuration of fault injection. Faults are injected only if both {@link #TESTING} and {@link
+ * #FAULTS} are set.
+ */
 public final class FaultConfig {
   public static final ConfigKey<Boolean> TESTING =
       ConfigKey.bool(

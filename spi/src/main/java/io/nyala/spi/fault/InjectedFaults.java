@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Faults that are injected as a configuration text describes them, see {@link FaultConfig#FAULTS}.
+ * Injects the faults that are listed in the configuration key {@link FaultConfig#FAULTS}.
  * Thread-safe.
  */
 public final class InjectedFaults implements FaultPoints {

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * A jar file with the classes of user-defined functions. The digest pins its content: a process
- * that finds other bytes at the URI refuses the jar.
+ * rejects the jar if the file at the URI has a different digest.
  *
  * @param uri with scheme and authority
  * @param digest SHA-256 of the file, 64 lower-case hex digits

@@ -12,9 +12,9 @@ import java.util.OptionalInt;
  *
  * @param arguments columns of the input, or literals, because some functions require constant
  *     arguments
- * @param condition a BOOLEAN column of the input. The call is not evaluated for rows where it is
- *     not true; their value is NULL. If it is empty, every row is evaluated. For {@link
- *     UserFunctionKind#AGGREGATE} it marks the last row of a group instead.
+ * @param condition a BOOLEAN column of the input. The call is evaluated only for rows where the
+ *     column is true; other rows get NULL. If no column is given, every row is evaluated. For
+ *     {@link UserFunctionKind#AGGREGATE} the column marks the last row of a group instead.
  * @param type the result type that the class declared
  * @param origin see {@link Expression.Call#origin}
  */

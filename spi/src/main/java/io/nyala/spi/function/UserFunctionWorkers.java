@@ -70,8 +70,8 @@ public interface UserFunctionWorkers {
   /**
    * Asks the function's class for its result type, given the types of the arguments. Blocks.
    *
-   * @param kind tells whether an aggregate function is called with DISTINCT; ignored for other
-   *     functions
+   * @param kind distinguishes calls of an aggregate function with and without DISTINCT; ignored for
+   *     other functions
    * @param arguments literals, and column references, of which only the type matters
    * @throws io.nyala.spi.error.NyalaException USER_FUNCTION_FAILED with the message of the class
    */
@@ -88,7 +88,8 @@ public interface UserFunctionWorkers {
    * first value.
    *
    * @param user the user on whose behalf the query runs
-   * @param zone the session's time zone, in which the function sees instants
+   * @param zone the session's time zone, in which TIMESTAMP WITH LOCAL TIME ZONE values are passed
+   *     to the function
    */
   Evaluation open(
       UserFunctionCall call,
@@ -108,7 +109,7 @@ public interface UserFunctionWorkers {
 
     /**
      * Signals that no more rows follow. Does not block. The future fails with USER_FUNCTION_FAILED
-     * if the function still holds back results.
+     * if the function has results that it has not returned yet.
      */
     CompletableFuture<Void> end();
 

@@ -34,8 +34,8 @@ public record WorkerMessage(Kind kind, int evaluation, ByteBuffer body) {
     /** ⇨ The bytes of a jar. ⇦ Empty. */
     JAR,
     /**
-     * ⇦ The worker is ready. The body holds its process id and whether it could restrict its
-     * classes.
+     * ⇦ The worker is ready. The body holds its process id and whether it could install its
+     * restrictions on the code of functions.
      */
     READY,
     /**
@@ -47,7 +47,10 @@ public record WorkerMessage(Kind kind, int evaluation, ByteBuffer body) {
     DESCRIBE,
     /** ⇨ Row count and argument columns. ⇦ The column of results. */
     ROWS,
-    /** ⇨ No more rows follow. ⇦ Empty, or the notice that the function still holds back results. */
+    /**
+     * ⇨ No more rows follow. ⇦ Empty, or a notice that the function has results that it has not
+     * returned yet.
+     */
     END,
     /** ⇨ The evaluation has ended. ⇦ Empty. */
     CLOSE,

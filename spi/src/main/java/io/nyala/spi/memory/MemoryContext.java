@@ -68,15 +68,16 @@ public interface MemoryContext extends AutoCloseable {
    * Computes the number of rows per batch. Wide rows get small batches, because a query has many
    * batches in memory at a time.
    *
-   * @param most largest number of rows, which applies to narrow rows
+   * @param maxRows largest number of rows, which applies to narrow rows
    * @param bytes approximate size of {@code rows} rows
    */
-  default int batchRows(int most, long bytes, long rows) {
-    return (int) Math.max(1, Math.min(most, batchBytes() / (bytes / Math.max(1, rows) + 1)));
+  default int batchRows(int maxRows, long bytes, long rows) {
+    return (int) Math.max(1, Math.min(maxRows, batchBytes() / (bytes / Math.max(1, rows) + 1)));
   }
 
   /** Returns the target size in bytes of a batch of wide rows. */
   default long batchBytes() {
+    // 1/64 of the memory limit, but at least 256 KiB and at most 16 MiB.
     return Math.max(256 << 10, Math.min(16 << 20, effectiveLimit() / 64));
   }
 }

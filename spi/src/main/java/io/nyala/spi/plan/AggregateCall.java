@@ -11,8 +11,8 @@ import java.util.OptionalInt;
  * @param arguments input columns. In PARTIAL and SINGLE steps these are the arguments of the call.
  *     In the FINAL step they are the columns of the intermediate state, in the order in which the
  *     registry lists them.
- * @param argumentTypes types of the arguments of the original call, in every step, because they
- *     choose the overload
+ * @param argumentTypes types of the arguments of the original call, in every step, because the
+ *     overload is selected by these types
  * @param distinct counts duplicates of the argument tuple only once; allowed in SINGLE steps only
  * @param filter BOOLEAN column; the function ignores rows where it is not true
  * @param type result type of the original call

@@ -16,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes and decodes what a split of an Iceberg table has besides its byte range. */
+/**
+ * Encodes and decodes the Iceberg-specific part of a split: field ids, constant columns and delete
+ * files.
+ */
 final class IcebergFileCodec {
   private enum DeleteKind {
     POSITIONS,

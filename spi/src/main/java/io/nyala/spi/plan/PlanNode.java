@@ -192,7 +192,8 @@ public sealed interface PlanNode {
 
   /**
    * Joins two inputs with a hash table, or with a nested loop if there are no keys. The output has
-   * the left columns followed by the right columns, unless {@link JoinKind} says otherwise.
+   * the left columns followed by the right columns, except for the semi, anti and mark joins
+   * described in {@link JoinKind}.
    *
    * @param leftKeys key columns of the left input, parallel to {@code rightKeys} and of the same
    *     types
@@ -291,11 +292,12 @@ public sealed interface PlanNode {
   }
 
   /**
-   * Computes window functions. Each partition must lie completely in one task. The output has the
-   * input columns, then one column per call. Rows are ordered by partition and sorted within it.
+   * Computes window functions. All rows of a partition must be sent to the same task. The output
+   * has the input columns, then one column per call. Rows are ordered by partition and sorted
+   * within it.
    *
-   * @param partitionKeys empty: all rows form one partition
-   * @param orderKeys empty: all rows of a partition are peers
+   * @param partitionKeys the PARTITION BY columns; if empty, all rows form one partition
+   * @param orderKeys the ORDER BY keys; if empty, all rows of a partition are peers
    */
   record Window(
       int id,
@@ -361,11 +363,11 @@ public sealed interface PlanNode {
   }
 
   /**
-   * Reorders rows so that the rows of each group are adjacent. Each group must lie completely in
-   * one task. The output has the input columns, then a BOOLEAN column that is true at the last row
-   * of each group.
+   * Reorders rows so that the rows of each group are adjacent. All rows of a group must be sent to
+   * the same task. The output has the input columns, then a BOOLEAN column that is true at the last
+   * row of each group.
    *
-   * @param keys empty: all rows form one group
+   * @param keys the grouping columns; if empty, all rows form one group
    */
   record GroupedRows(int id, PlanNode input, List<Integer> keys) implements PlanNode {
     public GroupedRows {

@@ -5,7 +5,10 @@ import io.nyala.spi.plan.WindowFrame.BoundKind;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
 
-/** Encodes and decodes window functions. The components of each record follow in their order. */
+/**
+ * Encodes and decodes window functions. The components of each record are written in declaration
+ * order.
+ */
 final class WindowCodec {
   private WindowCodec() {}
 

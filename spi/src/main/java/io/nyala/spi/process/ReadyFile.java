@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Announces that a process is ready to serve. It writes a JSON object to the file that the launcher
- * named in the system property {@value #PROPERTY}, and a line to standard output. The main thread
- * of each daemon calls this once, after the ports of the daemon accept connections.
+ * Announces that a process is ready to serve. It writes a JSON object to the file whose path the
+ * launcher passed in the system property {@value #PROPERTY}, and a line to standard output. The
+ * main thread of each daemon calls this once, after the ports of the daemon accept connections.
  */
 public final class ReadyFile {
   /**

@@ -1,6 +1,6 @@
 /**
- * What every Nyala process has in common: the signals that it gives to the launcher that started it
- * ({@code docs/design/processes.md} is the contract), and its daemon threads. Start-up and shutdown
+ * Code that every Nyala process uses: daemon threads, and the signals to the launcher that started
+ * the process. {@code docs/design/processes.md} specifies these signals. Start-up and shutdown
  * inside a process do not belong here. Read {@link io.nyala.spi.process.ReadyFile} first.
  */
 @NullMarked

@@ -1,4 +1,4 @@
 package io.nyala.spi.rpc;
 
-/** The identity of a caller, as Kerberos proved it. */
+/** The Kerberos-authenticated principal and the network address of a caller. */
 public record RpcCaller(String principal, String address) {}

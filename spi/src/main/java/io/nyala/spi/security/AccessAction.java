@@ -1,10 +1,10 @@
 package io.nyala.spi.security;
 
 /**
- * Privileges of Ranger's hive service definition. Each constant has the name that the access type
- * has there. Statements require the same privileges as with Ranger's Hive plugin. No statement
- * requires INDEX, LOCK or REPLADMIN, because Nyala does not support the statements that need them.
- * Policies and access requests can still name them.
+ * Privileges of Ranger's hive service definition. Each constant carries the name of the
+ * corresponding Ranger access type. Statements require the same privileges as with Ranger's Hive
+ * plugin. No statement requires INDEX, LOCK or REPLADMIN, because Nyala does not support the
+ * statements that need them. Policies and access requests can still contain these privileges.
  */
 public enum AccessAction {
   SELECT("select"),

@@ -4,7 +4,8 @@ package io.nyala.spi.security;
  * The user and the query for which access is requested. It is written to the audit record.
  *
  * @param queryId empty for metadata calls outside a query
- * @param statement text of the statement as far as the audit may store it, otherwise empty
+ * @param statement the part of the statement's text that may be stored in the audit log; may be
+ *     empty
  */
 public record AccessContext(
     UserIdentity identity, String queryId, String sessionId, String statement) {

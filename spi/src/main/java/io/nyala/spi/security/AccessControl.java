@@ -4,14 +4,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Decides which user may do what. It is the only authority: every path to data or metadata asks it.
+ * Decides which user may do what. It is the only authority: every access to data or metadata is
+ * checked here.
  *
- * <p>Callers ask about the NAME of an object before they look up whether it exists, so that a
+ * <p>Callers check access to an object by name before they look up whether it exists, so that a
  * forbidden object gets the same answer whether it exists or not.
  *
  * <p>Access control fails closed: everything is denied before the first policies are loaded and
- * after any fault of the policy engine. {@code require} audits every decision. Thread-safe. Answers
- * without I/O.
+ * after any fault of the policy engine. {@code require} audits every decision. Thread-safe. No
+ * method performs I/O.
  */
 public interface AccessControl {
   /**
@@ -41,7 +42,7 @@ public interface AccessControl {
   <T extends SecurableObject> List<T> visible(AccessContext context, List<T> objects);
 
   /**
-   * Returns the row filter and the column masks of a table for the user. Must be asked for every
+   * Returns the row filter and the column masks of a table for the user. Must be called for every
    * reference to a table, also inside views.
    *
    * @param columns all columns of the table, lower case
@@ -51,7 +52,7 @@ public interface AccessControl {
 
   /**
    * Returns whether any policy grants privileges to the owner of an object. If not, there is no
-   * need to ask again with {@link AccessRequest#asOwner}.
+   * need to repeat a request with {@link AccessRequest#asOwner}.
    */
   default boolean grantsToOwners() {
     return false;

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Proof that a scan was authorized. The planner signs it with a MAC and sends it with the scan;
  * executors refuse a scan without a valid decision. A second form of the record authorizes
- * {@linkplain #ofWrite writing} and names the user as whom files are written.
+ * {@linkplain #ofWrite writing} and specifies the HDFS user that writes the files.
  *
  * @param user user on whose behalf the scan reads
  * @param queryId the one query that may use the decision
@@ -16,9 +16,8 @@ import java.util.List;
  * @param maskDigest SHA-256 in hex of the sorted mask texts, empty without any
  * @param policyScan true if the scan serves a subquery in the text of a policy; such a scan is
  *     authorized by the policy instead of a privilege of the user
- * @param hdfsUser user as whom HDFS is accessed for the files: {@code user}, or empty for the
- *     service's own user
- * @param policyVersion version of the policies that decided
+ * @param hdfsUser HDFS user that accesses the files: {@code user}, or empty for the service user
+ * @param policyVersion version of the policies on which the decision is based
  * @param expiresAtMillis epoch milliseconds after which no new task may start with the decision
  * @param mac HMAC-SHA256 in hex over all other components; empty until the decision is signed
  */

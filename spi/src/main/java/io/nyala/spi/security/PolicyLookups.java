@@ -4,13 +4,13 @@ import io.nyala.spi.catalog.TableName;
 import java.util.Optional;
 
 /**
- * Determines which other tables the SQL expressions (texts) of row filters and masks may read.
- * Users who read the protected table need no privilege on these tables. The texts are therefore
- * checked against the privileges of the policy editor who wrote them. Otherwise everybody who may
- * edit policies could read every table through them. Thread-safe.
+ * Determines which other tables the SQL expressions of row filters and masks may read. Users who
+ * read the protected table need no privilege on these other tables. The expressions are therefore
+ * checked against the privileges of the policy editor who wrote them. Without this check, a policy
+ * editor could read any table by using it in a filter or mask. Thread-safe.
  */
 public interface PolicyLookups {
-  /** Lets policy texts read no other table. */
+  /** Forbids row filters and masks to read any other table. */
   PolicyLookups NONE =
       new PolicyLookups() {
         @Override
@@ -31,8 +31,8 @@ public interface PolicyLookups {
   boolean isReadableByPolicies(TableName table);
 
   /**
-   * Returns the identity of the policy editor who wrote a text. The text may read the tables that
-   * this editor may read.
+   * Returns the identity of the policy editor who wrote a row filter or mask. That filter or mask
+   * may read the tables that this editor may read.
    *
    * @param name name of the editor as in {@link TablePolicy#editors}; empty if it is not known
    */

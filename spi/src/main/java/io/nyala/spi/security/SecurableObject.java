@@ -3,7 +3,7 @@ package io.nyala.spi.security;
 /** An object on which privileges are granted. All names are lower case. */
 public sealed interface SecurableObject {
   /**
-   * Returns the object as Hive's denial message names it, for example {@code
+   * Returns the object as it appears in Hive's denial message, for example {@code
    * default/flights/origin}.
    */
   String path();
@@ -36,7 +36,7 @@ public sealed interface SecurableObject {
     }
   }
 
-  /** Stands for all data of the service. */
+  /** Represents all data of the service. */
   record GlobalObject() implements SecurableObject {
     @Override
     public String path() {
@@ -44,7 +44,7 @@ public sealed interface SecurableObject {
     }
   }
 
-  /** Stands for the running servers. Ranger calls this resource {@code hiveservice}. */
+  /** Represents the running servers. Ranger calls this resource {@code hiveservice}. */
   record ServiceObject() implements SecurableObject {
     @Override
     public String path() {

@@ -10,9 +10,10 @@ import java.util.Optional;
  *     of the policy and not of the user
  * @param masks HiveQL expressions by lower-case column name. Each replaces its column; the
  *     placeholder for the column is already filled in. Columns without a mask are absent.
- * @param policyVersion version of the policies that decided
- * @param editors names of the policy editors who last changed the texts: for a mask by its column,
- *     for the row filter by {@link #ROW_FILTER}; absent where the editor is not known
+ * @param policyVersion version of the policies from which the filter and masks come
+ * @param editors the name of the policy editor who last changed each expression. The key is the
+ *     column name for a mask and {@link #ROW_FILTER} for the row filter. Unknown editors have no
+ *     entry.
  */
 public record TablePolicy(
     Optional<String> rowFilter,

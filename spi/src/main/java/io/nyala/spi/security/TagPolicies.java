@@ -9,10 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Applies tag-based policies to objects whose tags are kept in the catalog, where the policy store
- * does not know of them. Such tags can only restrict access and never grant it, because otherwise
- * everybody who may alter a table could grant others access to the table. Thread-safe. Answers
- * without I/O.
+ * Applies tag-based policies to objects whose tags are stored in the catalog instead of the policy
+ * store. Such tags can only restrict access and never grant it, because otherwise everybody who may
+ * alter a table could grant others access to the table. Thread-safe. No method performs I/O.
  */
 public interface TagPolicies {
   /** No tag-based policies: nothing is denied or masked. */
@@ -65,15 +64,15 @@ public interface TagPolicies {
   Set<String> tagsInPolicyStore(ColumnObject column);
 
   /**
-   * Returns those of the needed tags that a column does not have, neither in the policy store nor
-   * in the catalog.
+   * Returns the required tags that the column has neither in the policy store nor in the catalog.
    *
-   * @param needed tags that the values of the column require
-   * @param own tags in the parameters of the column's table
+   * @param requiredTags tags that the values of the column require
+   * @param catalogTags tags in the parameters of the column's table
    */
-  default Set<String> missing(Set<String> needed, ColumnObject column, TableTags own) {
-    Set<String> missing = new TreeSet<>(needed);
-    missing.removeAll(own.of(column.column()));
+  default Set<String> missing(
+      Set<String> requiredTags, ColumnObject column, TableTags catalogTags) {
+    Set<String> missing = new TreeSet<>(requiredTags);
+    missing.removeAll(catalogTags.of(column.column()));
     if (!missing.isEmpty()) {
       missing.removeAll(tagsInPolicyStore(column));
     }

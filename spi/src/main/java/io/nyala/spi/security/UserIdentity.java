@@ -3,21 +3,21 @@ package io.nyala.spi.security;
 import java.util.Set;
 
 /**
- * The identity of the user who sends requests. It is built for a session from what authentication
- * proved, never from what a client claims.
+ * The identity of the user who sends requests. It is built for a session from the result of
+ * authentication, never from a name that the client only claims.
  *
  * @param user short name after auth_to_local, restricted to a safe character set; policies are
  *     evaluated for this user
- * @param principal the proved name: a full Kerberos principal, or the name that another authority
- *     gave
+ * @param principal the authenticated name: a full Kerberos principal, or the name from another
+ *     authentication method
  * @param groups groups by the server's own group mapping
  * @param clientAddress textual IP address of the connection, for policy conditions and audit
  * @param realUser short name of the user who authenticated. It differs from {@code user} under
  *     impersonation.
  * @param activeRoles roles whose grants apply; {@link #ALL_ROLES} unless SET ROLE selected some.
  *     Policies that restrict the user always apply for all roles.
- * @param loggedInByToken whether the user authenticated with a delegation token and not with own
- *     credentials; such a user cannot impersonate others
+ * @param loggedInByToken whether the user authenticated with a delegation token instead of the
+ *     user's own credentials; such a user cannot impersonate others
  */
 public record UserIdentity(
     String user,

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CancellationToken {
   /**
-   * The action that {@link #beginChange} runs on this thread. It is a thread-local because clients
-   * of the metastore and of HDFS do not know the statement for which they work, and an interrupt
-   * would reach them anyway.
+   * The action that {@link #beginChange} runs on this thread. It is a thread-local because the
+   * metastore and HDFS clients, which call {@link #beginChange}, have no reference to the
+   * statement. Cancellation already reaches these clients per thread, as an interrupt.
    */
   private static final ThreadLocal<Runnable> BEGIN_CHANGE_ACTION = new ThreadLocal<>();
 
@@ -62,7 +62,7 @@ public final class CancellationToken {
    *
    * @return false if the query can no longer be cancelled, see {@link #preventCancellation}
    */
-  public boolean cancel(NyalaException why) {
+  public boolean cancel(NyalaException cancelReason) {
     List<Runnable> toRun;
     synchronized (lock) {
       if (cancellationPrevented) {
@@ -71,7 +71,7 @@ public final class CancellationToken {
       if (reason != null) {
         return true;
       }
-      reason = why;
+      reason = cancelReason;
       toRun = List.copyOf(interrupters);
       interrupters.clear();
     }
@@ -110,9 +110,10 @@ public final class CancellationToken {
     if (checksThreadInterrupt) {
       checkThread();
     }
-    NyalaException why = reason;
-    if (why != null) {
-      throw new NyalaException(why.code(), String.valueOf(why.getMessage()), why);
+    NyalaException cancelReason = reason;
+    if (cancelReason != null) {
+      throw new NyalaException(
+          cancelReason.code(), String.valueOf(cancelReason.getMessage()), cancelReason);
     }
   }
 
@@ -140,8 +141,8 @@ public final class CancellationToken {
    * interrupt ends blocking calls and loops that call {@link #checkThread}. The work must be safe
    * to stop at any point, so it may only read or compute.
    *
-   * @throws NyalaException the reason of the cancellation, however the work reacted to the
-   *     interrupt
+   * @throws NyalaException the reason of the cancellation, regardless of how the work reacted to
+   *     the interrupt
    */
   public <T> T runInterruptibly(Supplier<T> work) {
     T result = runWithInterrupter(new Interrupter(Thread.currentThread()), work);
@@ -165,8 +166,8 @@ public final class CancellationToken {
 
   /**
    * Runs work that changes something outside this process, on the caller's thread. A cancellation
-   * interrupts the work only until its first {@link #beginChange}, when nothing has been changed.
-   * After that the work runs to its end and {@link #cancel} returns false.
+   * interrupts the work only before its first call of {@link #beginChange}, that is, while nothing
+   * has been changed. After that the work runs to its end and {@link #cancel} returns false.
    *
    * @throws NyalaException the reason of a cancellation before the first change
    */

@@ -13,8 +13,7 @@ public interface BatchSinkFactory {
   BatchSink open(WriteSpec write, String taskAttempt, SourceContext context);
 
   /**
-   * Returns a factory for one write, which creates files as the user that the access decision
-   * names.
+   * Returns a factory for one write, which creates files as the HDFS user of the access decision.
    *
    * @param decision a verified decision
    * @throws NyalaException INVALID_CONFIGURATION if this process cannot write as that user

@@ -8,7 +8,7 @@ public interface BatchSourceFactory {
   BatchSource open(ScanSpec scan, Split split, SourceContext context);
 
   /**
-   * Returns a factory for one scan, which reads files as the user that the access decision names.
+   * Returns a factory for one scan, which reads files as the HDFS user of the access decision.
    *
    * @param decision a verified decision
    * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION if this process cannot read as

@@ -1,8 +1,8 @@
 package io.nyala.spi.source;
 
 /**
- * A file as a query listed it. A reader that finds another length or modification time reports that
- * the file has changed.
+ * The identity of a file at the time when a query listed its directory. A reader that finds another
+ * length or modification time reports that the file has changed.
  *
  * @param fileId HDFS inode id, or 0 where the file system has none
  */

@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells a reader how a data file of an Iceberg table becomes rows of one scan.
+ * The information that a reader needs to turn a data file of an Iceberg table into the rows of one
+ * scan.
  *
- * @param recordedPath the path as the table's metadata spells it; delete files name the file so
- * @param columns one for each stored column of the scan's output, in that order
+ * @param recordedPath the file's path exactly as written in the table's metadata; delete files
+ *     refer to the file by this string
+ * @param columns the field id of each stored column of the scan's output, in that order
  * @param hasNameMapping whether files without field ids can be read
- * @param constants by field id, the values of columns that the file does not have; other missing
- *     columns are NULL
+ * @param constants constant values, keyed by field id, for columns that the file does not contain;
+ *     missing columns without an entry are NULL
  * @param deletes the delete files that apply to this file
  */
 public record IcebergFile(
@@ -33,7 +35,10 @@ public record IcebergFile(
     FileReference file();
   }
 
-  /** Lists paths of data files with numbers of their rows. */
+  /**
+   * A delete file that identifies each deleted row by the path of its data file and its position in
+   * that file.
+   */
   public record PositionDeletes(FileReference file, StorageFormat.Kind format) implements Delete {}
 
   /**
@@ -44,7 +49,10 @@ public record IcebergFile(
   public record DeletionVector(FileReference file, long offset, long length, long rows)
       implements Delete {}
 
-  /** Lists values of some columns. A row that has such values is deleted; NULL equals NULL. */
+  /**
+   * A delete file that lists values of key columns. Every row whose key columns equal a listed
+   * entry is deleted; NULL equals NULL.
+   */
   public record EqualityDeletes(FileReference file, StorageFormat.Kind format, List<DeleteKey> keys)
       implements Delete {
     public EqualityDeletes {

@@ -5,11 +5,12 @@ import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
- * Describes a write to a full ACID table, whose files store a key with each row.
+ * Describes a write to a full ACID table, whose files store a key, Hive's ROW__ID, with each row.
  *
- * @param writeId the number of the write within the table
- * @param statement distinguishes the targets of one statement in the same table. A write that
- *     changes rows uses {@link #STATEMENTS_OF_CHANGES} numbers, beginning with this one
+ * @param writeId Hive's write id, which identifies the write within the table
+ * @param statement Hive's statement id, which distinguishes several writes of one statement to the
+ *     same table. A write that changes rows uses {@link #STATEMENTS_OF_CHANGES} consecutive ids,
+ *     starting with this id
  * @param changesRows whether the rows come from UPDATE, DELETE or MERGE. Such rows end with {@link
  *     #CHANGE_COLUMNS}. They are sorted by partition and key, and all rows of one partition and
  *     bucket go to the same task
@@ -17,7 +18,10 @@ import java.util.List;
  *     buckets it is the bucket of new rows, so that the keys of different tasks differ
  */
 public record KeyedWrite(long writeId, int statement, boolean changesRows, int task) {
-  /** Deleted keys, updated rows and inserted rows each have a statement number of their own. */
+  /**
+   * Number of statement ids that an UPDATE, DELETE or MERGE uses: one each for deleted keys,
+   * updated rows and inserted rows.
+   */
   public static final int STATEMENTS_OF_CHANGES = 3;
 
   /** Operation of a row that MERGE has matched but does not change. */

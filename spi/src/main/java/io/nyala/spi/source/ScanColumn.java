@@ -8,7 +8,7 @@ import io.nyala.spi.type.DataType;
  *
  * @param ordinal position among the table's stored columns or among its partition columns; 0 for a
  *     virtual column, which is identified by its name
- * @param parts what the reader must read of the column; it MAY read more
+ * @param parts the parts of the column that the reader must read; it may read more
  */
 public record ScanColumn(String name, DataType type, Origin origin, int ordinal, ReadParts parts) {
   /** Where the values come from. */

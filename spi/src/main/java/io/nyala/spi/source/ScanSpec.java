@@ -13,10 +13,10 @@ import java.util.Optional;
  * @param fileColumns all stored columns of the table in order: readers of text need the positions,
  *     readers of ORC the names and types
  * @param output the columns to produce, in order
- * @param pushed conditions over {@code output} columns, combined with AND. The reader MAY use them
- *     to skip stripes, row groups or rows; the plan above filters again. They contain only
- *     leakproof conditions over columns whose values the user may observe, and conditions of the
- *     policy itself.
+ * @param pushed conditions over {@code output} columns, combined with AND. The reader may use them
+ *     to skip stripes, row groups or rows; the operators above the scan evaluate them again. The
+ *     list contains only conditions of the policy itself, and leakproof conditions (which cannot
+ *     reveal a value, for example through an error) over columns whose values the user may see.
  * @param tableParameters table parameters that readers need, such as {@code
  *     skip.header.line.count}, {@code serialization.null.format}
  * @param buckets the bucketing to which {@link Split#bucket} refers; present only for tables of

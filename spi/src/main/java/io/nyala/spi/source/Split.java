@@ -18,7 +18,8 @@ import java.util.OptionalInt;
  * @param racks network locations of these hosts, parallel to {@code hosts}, for example {@code
  *     /rack1}
  * @param partitionValues one literal per partition column
- * @param bucket bucket number, if the file name and the table prove it
+ * @param bucket bucket number, if it can be derived reliably from the file name and the table's
+ *     bucketing
  * @param versions which rows are visible, if the file belongs to a transactional table whose rows
  *     can be updated and deleted
  * @param iceberg the columns and the deleted rows, if the file belongs to an Iceberg table
@@ -46,7 +47,7 @@ public record Split(
     partitionValues = List.copyOf(partitionValues);
   }
 
-  /** Creates a split of a table that is no Iceberg table. */
+  /** Creates a split of a table that is not an Iceberg table. */
   public Split(
       int ordinal,
       String path,
@@ -147,8 +148,9 @@ public record Split(
   }
 
   /**
-   * Returns whether dates and times count in the Gregorian calendar, whatever the file says about
-   * its writer. Iceberg's readers and writers never convert them.
+   * Returns whether dates and timestamps are read in the proleptic Gregorian calendar, regardless
+   * of the calendar recorded in the file's metadata. This applies to Iceberg tables, whose readers
+   * and writers never convert between calendars.
    */
   public boolean isAlwaysGregorian() {
     return iceberg.isPresent();

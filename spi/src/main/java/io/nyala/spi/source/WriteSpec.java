@@ -22,8 +22,8 @@ import java.util.Optional;
  * @param dynamicPartitionColumns the remaining partition columns
  * @param maxPartitionsPerTask limit on partitions that one task may write, {@code
  *     hive.exec.max.dynamic.partitions.pernode}
- * @param decision signed decision that names the user as whom the files are written; if it is
- *     absent, the service's own user writes them
+ * @param decision signed access decision with the HDFS user that writes the files; if it is absent,
+ *     the service user writes them
  * @param keyed present if the table is a full ACID table
  */
 public record WriteSpec(
@@ -113,7 +113,10 @@ public record WriteSpec(
     return keyed.filter(KeyedWrite::changesRows).isPresent();
   }
 
-  /** Returns this write as one of its tasks carries it out. */
+  /**
+   * Returns a copy for one task of the write, with {@link KeyedWrite#task} set to the given task
+   * number.
+   */
   public WriteSpec forTask(int task) {
     return new WriteSpec(
         table,

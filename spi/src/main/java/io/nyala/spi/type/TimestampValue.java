@@ -4,8 +4,8 @@ package io.nyala.spi.type;
  * A TIMESTAMP, TIMESTAMP WITH LOCAL TIME ZONE or INTERVAL_DAY_TIME outside vectors, as in literals
  * and statistics.
  *
- * @param seconds seconds since 1970-01-01T00:00:00, negative for earlier times. A TIMESTAMP counts
- *     on a time line without zone, an instant counts in UTC.
+ * @param seconds seconds since 1970-01-01T00:00:00, negative for earlier times. A TIMESTAMP has no
+ *     time zone; a TIMESTAMP WITH LOCAL TIME ZONE is in UTC.
  * @param nanos nanoseconds to add to {@code seconds}, 0 to 999,999,999, also for negative seconds
  */
 public record TimestampValue(long seconds, int nanos) implements Comparable<TimestampValue> {

@@ -39,7 +39,7 @@ public final class TypeText {
         return type;
       }
     } catch (IllegalArgumentException e) {
-      // The type belongs to a later version of Hive, or no value can have it.
+      // The type is invalid or comes from a later version of Hive; it is unsupported.
     }
     return new UnsupportedType(text.trim());
   }

@@ -37,8 +37,8 @@ public final class Selection {
   }
 
   /**
-   * Like {@link #lazyRows}, for a batch that nobody else uses. If only few of the selected rows are
-   * needed later, a lazy column decodes only these.
+   * Like {@link #lazyRows}, for a batch that nobody else uses. If a later filter keeps only a few
+   * of the selected rows, a lazy column decodes only the rows that remain.
    *
    * @param positions ascending
    */

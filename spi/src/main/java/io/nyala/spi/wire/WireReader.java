@@ -17,8 +17,8 @@ import java.util.function.Function;
 
 /**
  * Reads what {@link WireWriter} wrote. The sender is not trusted: every method throws {@link
- * NyalaException} PROTOCOL_ERROR on missing bytes, impossible lengths and unknown numbers. Memory
- * allocation is limited to a small multiple of the bytes that are present. Not thread-safe.
+ * NyalaException} PROTOCOL_ERROR on missing bytes, impossible lengths and unknown enum ordinals.
+ * Memory allocation is limited to a small multiple of the bytes that are present. Not thread-safe.
  */
 public final class WireReader {
   private static final int MAX_DEPTH = 1000;
@@ -104,7 +104,7 @@ public final class WireReader {
 
   public long readSigned() {
     long value = readVarLong();
-    return (value >>> 1) ^ -(value & 1);
+    return (value >>> 1) ^ -(value & 1); // Reverses the zigzag encoding.
   }
 
   public int readSignedInt() {

@@ -67,7 +67,10 @@ public final class WireWriter {
     buffer[size++] = (byte) rest;
   }
 
-  /** Writes a number that may be negative. It is short if its magnitude is small. */
+  /**
+   * Writes a number that may be negative in zigzag encoding, so that numbers of small magnitude
+   * take few bytes.
+   */
   public void writeSigned(long value) {
     writeVarLong((value << 1) ^ (value >> 63));
   }
