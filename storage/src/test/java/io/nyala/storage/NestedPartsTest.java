@@ -119,19 +119,19 @@ class NestedPartsTest {
   void whatNobodyLooksAtIsNullAndNotRead(FileFormat named) {
     StorageFormat format = named.with(Map.of());
     Path file = write(format);
-    long texts = read(file, format, 0, ReadParts.normalized(1, ReadParts.WHOLE)).bytes();
+    long texts = read(file, format, 0, ReadParts.ofChild(1, ReadParts.WHOLE)).bytes();
     assertThat(texts).isGreaterThan(ROWS * 8L);
-    ReadParts number = ReadParts.normalized(0, ReadParts.WHOLE);
+    ReadParts number = ReadParts.ofChild(0, ReadParts.WHOLE);
 
-    Read field = read(file, format, 0, ReadParts.normalized(0, number));
+    Read field = read(file, format, 0, ReadParts.ofChild(0, number));
     assertThat(field.first()).isEqualTo(asList(asList(7L, null), null));
     Read present = read(file, format, 0, ReadParts.NULLS_AND_LENGTHS);
     assertThat(present.first()).isEqualTo(asList(null, null));
-    Read elements = read(file, format, 1, ReadParts.normalized(0, number));
+    Read elements = read(file, format, 1, ReadParts.ofChild(0, number));
     assertThat(elements.first()).isEqualTo(List.of(asList(7L, null), asList(8L, null)));
     Read lengths = read(file, format, 1, ReadParts.NULLS_AND_LENGTHS);
     assertThat(lengths.first()).isEqualTo(asList(null, null));
-    Read values = read(file, format, 2, ReadParts.normalized(1, ReadParts.WHOLE));
+    Read values = read(file, format, 2, ReadParts.ofChild(1, ReadParts.WHOLE));
     assertThat(values.first()).hasToString("{null=7}");
     assertThat(List.of(field, present, elements, lengths, values))
         .allSatisfy(read -> assertThat(read.bytes()).isLessThan(texts / 5));

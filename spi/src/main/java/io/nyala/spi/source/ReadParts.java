@@ -31,7 +31,7 @@ public record ReadParts(boolean whole, Map<Integer, ReadParts> children) {
   }
 
   /** Returns parts that select only one child column, of which {@code part} is read. */
-  public static ReadParts normalized(int child, ReadParts part) {
+  public static ReadParts ofChild(int child, ReadParts part) {
     return new ReadParts(false, Map.of(child, part));
   }
 

@@ -152,7 +152,7 @@ public final class NestedPruning {
     int first = width + (unnest.numbered() ? 1 : 0);
     for (int i = first; i < unnest.getRowType().getFieldCount(); i++) {
       if (used.isRead(i)) {
-        input.markRead(unnest.field(), ReadParts.normalized(i - first, used.of(i)));
+        input.markRead(unnest.field(), ReadParts.ofChild(i - first, used.of(i)));
       }
     }
     return input;

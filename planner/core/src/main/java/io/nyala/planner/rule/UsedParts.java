@@ -116,8 +116,8 @@ final class UsedParts {
       case "." -> partsForFieldAccess(call, type, parts);
       case "index" ->
           type instanceof MapType
-              ? ReadParts.normalized(0, ReadParts.WHOLE).union(ReadParts.normalized(1, parts))
-              : ReadParts.normalized(0, parts);
+              ? ReadParts.ofChild(0, ReadParts.WHOLE).union(ReadParts.ofChild(1, parts))
+              : ReadParts.ofChild(0, parts);
       case "size" -> ReadParts.NULLS_AND_LENGTHS;
       case "map_keys" -> partsOfMap(parts, 0);
       case "map_values" -> partsOfMap(parts, 1);
@@ -128,13 +128,13 @@ final class UsedParts {
   private static ReadParts partsForFieldAccess(RexCall call, DataType type, ReadParts parts) {
     String name = RexLiteral.stringValue(call.getOperands().get(1));
     if (type instanceof StructType struct) {
-      return ReadParts.normalized(struct.indexOf(name), parts);
+      return ReadParts.ofChild(struct.indexOf(name), parts);
     }
     StructType element = (StructType) ((ArrayType) type).element();
     ReadParts elements = parts.child(0);
     return elements == null
         ? ReadParts.NULLS_AND_LENGTHS
-        : ReadParts.normalized(0, ReadParts.normalized(element.indexOf(name), elements));
+        : ReadParts.ofChild(0, ReadParts.ofChild(element.indexOf(name), elements));
   }
 
   /**
@@ -144,6 +144,6 @@ final class UsedParts {
    */
   private static ReadParts partsOfMap(ReadParts array, int column) {
     ReadParts elements = array.child(0);
-    return elements == null ? ReadParts.NULLS_AND_LENGTHS : ReadParts.normalized(column, elements);
+    return elements == null ? ReadParts.NULLS_AND_LENGTHS : ReadParts.ofChild(column, elements);
   }
 }
