@@ -9,7 +9,7 @@ import java.util.List;
  * identified by {@code writeId}, {@code bucket} and the number of the row.
  *
  * @param writeId the write id of all rows, if the file does not store write ids
- * @param bucket the {@code bucketid} field of all row ids, if the file does not store it
+ * @param bucket the bucket part of all row ids, if the file does not store it
  * @param firstRow the number of the file's first row, if the file does not store row ids; the rows
  *     of several files may be numbered together
  * @param visibleWrites the write ids whose rows are visible, in the text form of Hive's {@code
