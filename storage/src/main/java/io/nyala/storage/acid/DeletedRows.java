@@ -52,7 +52,7 @@ public final class DeletedRows implements DeletedRowsCache.Deletes {
         }
       }
       if (lastGroupRows.isFull()) {
-        reserveBytes(lastGroupRows.bytes()); // the array is doubled
+        reserveBytes(lastGroupRows.bytes()); // The array is about to double in size.
       }
       lastGroupRows.add(row);
     }
@@ -109,14 +109,14 @@ public final class DeletedRows implements DeletedRowsCache.Deletes {
     return rows.isEmpty();
   }
 
-  /** Returns whether a row with these first two parts of the key is deleted. */
+  /** Returns whether any row with this write id and bucket is deleted. */
   public boolean hasRows(long writeId, int bucket) {
     return rows(writeId, bucket) != null;
   }
 
   /**
-   * Returns the numbers of the deleted rows that share the first two parts of their keys, in
-   * ascending order; null if there are none.
+   * Returns the numbers of the deleted rows with this write id and bucket, in ascending order; null
+   * if there are none.
    */
   long @Nullable [] rows(long writeId, int bucket) {
     return rows.get(new Group(writeId, bucket));

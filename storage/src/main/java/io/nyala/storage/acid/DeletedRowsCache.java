@@ -20,7 +20,7 @@ public final class DeletedRowsCache {
 
   /** Deleted rows in any form, of a transactional table or of an Iceberg table. Immutable. */
   public interface Deletes {
-    /** Returns the heap bytes that they take. */
+    /** Returns the heap size of the deleted rows in bytes. */
     long bytes();
   }
 
@@ -57,8 +57,8 @@ public final class DeletedRowsCache {
   /**
    * Creates an empty cache.
    *
-   * @param memoryAccount reserves the given number of bytes in all; returns false if that is not
-   *     possible
+   * @param memoryAccount sets the total memory reservation of the cache to the given number of
+   *     bytes; returns false if that is not possible
    */
   public DeletedRowsCache(long maxBytes, LongPredicate memoryAccount) {
     this.maxBytes = maxBytes;
@@ -92,7 +92,7 @@ public final class DeletedRowsCache {
   /**
    * Returns deleted rows of any kind. Blocks while they are read.
    *
-   * @param key equal for equal rows; names the files and the user as whom they are read
+   * @param key the cache key, which must identify the files and the user as whom they are read
    * @param memory an account for this call alone, from which {@code loader} reserves its memory
    */
   public <T extends Deletes> T get(
@@ -111,7 +111,8 @@ public final class DeletedRowsCache {
         memory.set(rows.bytes());
         return kind.cast(rows);
       } catch (CompletionException e) {
-        // the other reader failed, for example because its query was cancelled: read here
+        // The thread that was loading the rows failed, for example because its query was cancelled.
+        // The next iteration tries again.
       }
     }
   }

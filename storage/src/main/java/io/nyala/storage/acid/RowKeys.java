@@ -1,16 +1,17 @@
 package io.nyala.storage.acid;
 
 /**
- * Where the parts of the rows' keys are found: in a column that the reader adds to each batch, or
- * in a constant for the whole file.
+ * Describes where to find the three parts of a row key of a transactional table: write id, bucket
+ * and row number. Each part is either a column that the reader adds to each batch or a constant for
+ * the whole file.
  *
  * @param writeIdColumn position among the added columns; -1 if all rows have {@code writeId}
  * @param bucketColumn position among the added columns; -1 if all rows have {@code bucket}
  * @param rowColumn position of the row numbers among the added columns
- * @param firstRow is added to each row number
+ * @param firstRow an offset that is added to each row number
  * @param versionColumn position of the write ids that decide whether a row is visible; -1 if all
- *     rows are. Unlike {@code writeId}, this one changes when a row is updated in place, as old
- *     versions of Hive did
+ *     rows are visible. Unlike {@code writeId}, this write id changes when a row is updated in
+ *     place, as old versions of Hive did
  */
 public record RowKeys(
     int writeIdColumn,
@@ -20,7 +21,7 @@ public record RowKeys(
     int rowColumn,
     long firstRow,
     int versionColumn) {
-  /** Returns whether the first two parts of the key are the same for all rows. */
+  /** Returns whether write id and bucket are the same for all rows. */
   boolean hasConstantGroup() {
     return writeIdColumn < 0 && bucketColumn < 0;
   }

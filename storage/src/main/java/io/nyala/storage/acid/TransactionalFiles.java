@@ -41,7 +41,10 @@ public final class TransactionalFiles {
   /** Files with row keys, which INSERT, UPDATE, DELETE, MERGE and compactions write. */
   private static final Pattern KEYED_FILE_NAME = Pattern.compile("bucket_(\\d{1,9})(?:_\\d{1,9})?");
 
-  /** Files without row keys: older than the table's transactions, or loaded. */
+  /**
+   * Files without row keys: those that were written before the table became transactional, and
+   * those that LOAD DATA added.
+   */
   private static final Pattern KEYLESS_FILE_NAME =
       Pattern.compile("(\\d{1,9})_\\d{1,9}(?:_copy_\\d{1,9})?");
 
@@ -49,9 +52,9 @@ public final class TransactionalFiles {
   private final ToLongFunction<DataFile> rowCount;
 
   /**
-   * Creates a search.
+   * Creates a file finder for one user.
    *
-   * @param hdfs asks the NameNode as the user who reads the table
+   * @param hdfs accesses HDFS as the user who reads the table
    * @param rowCount returns the number of rows of an ORC file
    */
   public TransactionalFiles(HdfsAccess hdfs, ToLongFunction<DataFile> rowCount) {
@@ -62,7 +65,7 @@ public final class TransactionalFiles {
   /**
    * The direct entries of a partition's directory.
    *
-   * @param files the files that are older than the table's transactions
+   * @param files the files that were written before the table became transactional
    */
   public record Content(List<WriteDirectory> writes, List<DataFile> files) {}
 
@@ -104,7 +107,7 @@ public final class TransactionalFiles {
     return Optional.of(List.copyOf(files));
   }
 
-  /** Returns the directories of a partition that hold the rows of a reader. */
+  /** Returns the directories of a partition that hold the rows that are visible to a reader. */
   public VisibleDirectories choose(Path directory, Content content, VisibleWrites visible) {
     return VisibleDirectories.choose(
         content.writes(), visible, base -> isCompacted(new Path(directory, base.name())));
@@ -116,10 +119,10 @@ public final class TransactionalFiles {
   }
 
   /**
-   * Returns all files of one directory of a table with updates, each with the keys that its rows
-   * have if the file does not store keys.
+   * Returns all files of one directory of a table with updates, each with the information from
+   * which row keys are derived if the file does not store them.
    *
-   * @param write null for the files that are older than the table's transactions
+   * @param write null for the files that were written before the table became transactional
    */
   public List<VersionedFile> withKeys(
       @Nullable WriteDirectory write, List<DataFile> files, VisibleWrites visible) {
@@ -128,7 +131,10 @@ public final class TransactionalFiles {
     return keyed;
   }
 
-  /** Returns the bucket number in the name of a file that has the form of files with row keys. */
+  /**
+   * Returns the bucket number from a file name such as {@code bucket_00001}; empty if the name has
+   * another form.
+   */
   public static OptionalInt keyedNumber(DataFile file) {
     Matcher keyed = KEYED_FILE_NAME.matcher(file.name());
     return keyed.matches() ? OptionalInt.of(Integer.parseInt(keyed.group(1))) : OptionalInt.empty();
@@ -137,7 +143,7 @@ public final class TransactionalFiles {
   /**
    * The files of one write directory.
    *
-   * @param directory null for the files that are older than the table's transactions
+   * @param directory null for the files that were written before the table became transactional
    */
   private record DirectoryFiles(@Nullable WriteDirectory directory, List<DataFile> files) {
     /** Returns whether all rows are visible to a reader who may read the directory. */
@@ -192,7 +198,10 @@ public final class TransactionalFiles {
     }
   }
 
-  /** Returns the bucket number in the name of a file that has the form of files without keys. */
+  /**
+   * Returns the bucket number from a file name such as {@code 000001_0}; empty if the name has
+   * another form.
+   */
   public static OptionalInt plain(DataFile file) {
     Matcher matcher = KEYLESS_FILE_NAME.matcher(file.name());
     return matcher.matches()
@@ -322,7 +331,8 @@ public final class TransactionalFiles {
 
   private long readLastFlushedLength(DataFile lengths) {
     Path path = new Path(lengths.path());
-    // the NameNode does not know the length of a file that is being written: read to the end
+    // Reads to the end of the stream, because the NameNode reports an outdated length for a file
+    // that is still being written.
     try (InputStream in = hdfs.fileSystem(path).open(path)) {
       long last = 0;
       for (byte[] next = in.readNBytes(Long.BYTES);

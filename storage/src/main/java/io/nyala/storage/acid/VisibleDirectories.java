@@ -10,12 +10,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The directories of a table or partition that together hold the rows of one reader.
+ * The directories of a table or partition that together hold the rows that are visible to one
+ * reader.
  *
- * <p>Directories of aborted and open writes lie beside the others, and so do directories that a
- * compaction has already merged and nobody has deleted yet. An older reader still needs the latter.
+ * <p>A table also contains directories that the reader must skip: those of aborted and open writes,
+ * and those that a compaction has already merged. Merged directories remain for a while, because
+ * older readers still need them.
  *
- * @param base replaces all files that lie outside of such directories; empty if there is none
+ * @param base the base directory, which supersedes the files that were written before the table
+ *     became transactional; empty if there is none
  * @param deltas inserted and deleted rows after the base, in the order of their writes
  */
 public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirectory> deltas) {
@@ -24,11 +27,12 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
   }
 
   /**
-   * Chooses directories.
+   * Chooses the newest visible base and the visible deltas after it.
    *
    * @param all every directory whose name {@link WriteDirectory} can read
    * @param isCompacted returns whether a base without a compaction's number in its name was made by
-   *     a compaction, as those of Hive 3 were. Called rarely, because it reads a file
+   *     a compaction. Hive 3 does not put that number into the name. Called rarely, because it
+   *     reads a file
    */
   static VisibleDirectories choose(
       List<WriteDirectory> all, VisibleWrites visible, Predicate<WriteDirectory> isCompacted) {
@@ -55,7 +59,8 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
 
   /**
    * Returns whether a reader may use a base. A compaction drops the rows of aborted writes, so that
-   * only open writes matter. An INSERT OVERWRITE has rows of one write.
+   * only open writes matter. A base that INSERT OVERWRITE created contains the rows of a single
+   * write.
    */
   private static boolean isVisible(
       WriteDirectory base, VisibleWrites visible, Predicate<WriteDirectory> isCompacted) {
@@ -63,7 +68,8 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
     if (base.compaction() != 0) {
       return complete;
     }
-    // if earlier writes are open, a compaction may contain rows that the reader must not see yet
+    // If earlier writes are open, a compacted base may contain rows that the reader must not see
+    // yet.
     return visible.writes().isWriteIdValid(base.last())
         ? complete || !isCompacted.test(base)
         : complete && isCompacted.test(base);
@@ -71,7 +77,7 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
 
   /**
    * Checks that the writes that the reader sees have not been merged with later ones. The metastore
-   * of Hive 3 may do that while a query waits for its turn.
+   * of Hive 3 may do that while a query is queued.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -88,7 +94,7 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
     }
   }
 
-  /** Returns whether no write up to this one is open. */
+  /** Returns whether all writes with an id up to {@code last} are committed or aborted. */
   private static boolean hasNoOpenWriteUpTo(long last, VisibleWrites visible) {
     if (last > visible.writes().getHighWatermark()) {
       return false;
@@ -116,7 +122,7 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
         candidates.add(directory);
       }
     }
-    // of two compactions of the same writes the later one comes first
+    // If two compactions merged the same writes, the later compaction sorts first.
     candidates.sort(
         Comparator.comparingLong(WriteDirectory::first)
             .thenComparing(Comparator.comparingLong(WriteDirectory::last).reversed())

@@ -25,7 +25,10 @@ public final class VisibleRows implements BatchFilter {
   private final @Nullable ValidWriteIdList visible;
   private final int rowIdPosition;
 
-  /** The deleted rows of the group to which the last row belonged. */
+  /**
+   * The deleted row numbers of the current group. A group is the set of rows with the same write id
+   * and bucket.
+   */
   private long[] deletedInGroup = NO_ROWS;
 
   /** The position in {@link #deletedInGroup} where the search for the next row begins. */

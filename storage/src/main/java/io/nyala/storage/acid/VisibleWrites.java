@@ -15,18 +15,18 @@ import org.apache.hadoop.hive.common.ValidWriteIdList.RangeResponse;
  * @param writes the writes of one table
  */
 public record VisibleWrites(ValidTxnList transactions, ValidWriteIdList writes) {
-  /** Reads the text forms of both lists, as Hive passes them to its tasks. */
+  /** Parses the string forms of both lists, as Hive passes them to its tasks. */
   public static VisibleWrites of(String transactions, String writes) {
     return new VisibleWrites(
         ValidReadTxnList.fromValue(transactions), ValidReaderWriteIdList.fromValue(writes));
   }
 
-  /** Returns the text form of the table's writes, which {@link ValidReaderWriteIdList} reads. */
+  /** Returns the string form of the table's writes, which {@link ValidReaderWriteIdList} reads. */
   public String text() {
     return writes.writeToString();
   }
 
-  /** Returns whether a write with a higher id than this one is committed. */
+  /** Returns whether a write with a higher id than {@code writeId} is committed. */
   public boolean hasCommitAfter(long writeId) {
     long invalid = Arrays.stream(writes.getInvalidWriteIds()).filter(id -> id > writeId).count();
     return writes.getHighWatermark() - writeId > invalid;

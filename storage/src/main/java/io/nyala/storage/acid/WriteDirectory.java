@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     only files from before the table's first transaction
  * @param statement number of the statement within the transaction; -1 if the name has none
  * @param compaction the transaction that made the directory by merging others; 0 if the name has
- *     none. The directory is visible when this transaction is
+ *     none. The directory is visible only if that transaction is committed
  */
 public record WriteDirectory(
     String name, Kind kind, long first, long last, int statement, long compaction) {
@@ -41,8 +41,8 @@ public record WriteDirectory(
   /**
    * Reads a directory's name. Returns null if the directory holds no writes.
    *
-   * @throws NyalaException NOT_SUPPORTED for names of writes in an unknown form, because reading
-   *     such a directory as part of an older state would return wrong rows
+   * @throws NyalaException NOT_SUPPORTED for names of writes in an unknown form, because treating
+   *     the directory as data from before the table's first transaction would return wrong rows
    */
   static @Nullable WriteDirectory of(String name) {
     Matcher base = BASE.matcher(name);

@@ -44,6 +44,8 @@ final class AdminConnector {
   }
 
   /**
+   * Creates the connector and adds it to the server.
+   *
    * @throws NyalaException INVALID_CONFIGURATION if TLS is missing on an address that other
    *     machines can reach, or if the key store cannot be read
    */
@@ -54,8 +56,8 @@ final class AdminConnector {
     http.setRequestHeaderSize(MAX_HEADER_BYTES);
     ServerConnector connector;
     if (isSecure(configuration)) {
-      // The server does not check host names. Clients do, because they know the name that they
-      // called.
+      // The argument turns off Jetty's check of the requested host name (SNI). Clients verify the
+      // host name against the certificate themselves.
       http.addCustomizer(new SecureRequestCustomizer(false));
       connector =
           new ServerConnector(

@@ -22,13 +22,13 @@ import org.apache.hadoop.fs.Path;
 /**
  * Gives access to the policy admin's own audit log and to the audit logs of the coordinators, which
  * administrators search. If the coordinators' logs are in HDFS, the policy admin copies its own log
- * there too. Its records are then part of {@code sys.audit}, and nobody can push them out of the
- * rotating local files by causing many new records.
+ * there too. The copied records are part of {@code sys.audit}. They also survive if an attacker
+ * causes so many new records that the local files are rotated away.
  */
 final class ClusterAudit implements AutoCloseable {
   /**
    * Hadoop client settings that limit waiting for HDFS to seconds instead of minutes, because
-   * administrators wait for the answer. Copies are repeated later anyway.
+   * administrators wait for the answer. A copy to HDFS that times out is retried later.
    */
   private static final Map<String, Integer> SHORT_TIMEOUT_SETTINGS =
       Map.of(
@@ -49,7 +49,7 @@ final class ClusterAudit implements AutoCloseable {
   }
 
   /**
-   * Opens the logs that the configuration names.
+   * Opens the local audit log and the configured audit directories.
    *
    * @throws io.nyala.spi.error.NyalaException AUTHENTICATION_FAILED if the login for HDFS fails
    */

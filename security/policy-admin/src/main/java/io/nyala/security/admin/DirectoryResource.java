@@ -91,8 +91,8 @@ public final class DirectoryResource {
   }
 
   /**
-   * Returns the names of the security zones of a resource. The query string names the resource:
-   * {@code database=sales&table=t}.
+   * Returns the names of the security zones of a resource. The query string specifies the resource,
+   * for example {@code database=sales&table=t}.
    */
   @GET
   @Path("/zone-names/{service}/resource")
@@ -130,8 +130,8 @@ public final class DirectoryResource {
       @QueryParam("serviceName") @DefaultValue("") String service,
       @Context HttpServletRequest request) {
     caller.requireReader(request);
-    // Masks and row filters must have their complete resources; otherwise their policies match
-    // nothing.
+    // Normalizing fills in the omitted properties of the resource definitions for masks and row
+    // filters. Without these properties, mask and row filter policies match nothing.
     RangerServiceDef definition = ServiceDefUtil.normalize(store.definitions().byName(type));
     Map<String, Object> resource = resource(request);
     List<RangerPolicy> found = new ArrayList<>();
@@ -176,8 +176,8 @@ public final class DirectoryResource {
   }
 
   /**
-   * Deletes records of {@code trx_records}, the history of changes. Other kinds of records are not
-   * stored here.
+   * Deletes old entries from the history of changes, which Ranger calls {@code trx_records}.
+   * Ranger's other record types are not supported.
    */
   @DELETE
   @Path("/server/purge/records")

@@ -34,7 +34,8 @@ final class ErrorMapping implements ExceptionMapper<Throwable> {
           new ErrorBody(status, known.getResponse().getStatusInfo().getReasonPhrase(), List.of()));
     }
     if (failure instanceof HttpException bad) {
-      // Jetty parses parameters when they are first accessed, so this is an error of the request.
+      // Jetty parses parameters when they are first accessed, so this exception means that the
+      // request is malformed.
       return response(
           bad.getCode(), new ErrorBody(bad.getCode(), String.valueOf(bad.getReason()), List.of()));
     }

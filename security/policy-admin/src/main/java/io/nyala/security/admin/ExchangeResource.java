@@ -73,8 +73,8 @@ public final class ExchangeResource {
   }
 
   /**
-   * Imports policies from a form with the field {@code file}. The field {@code servicesMapJson} is
-   * needed if the policies belong to services with other names.
+   * Imports policies from a form with the field {@code file}. The optional field {@code
+   * servicesMapJson} maps the service names in the file to the names of the target services.
    */
   @POST
   @Path("/importPoliciesFromFile")

@@ -39,7 +39,8 @@ final class InitialPolicies {
             policy(service, "all", administrators, "all", "database", "table", "column"),
             policy(service, "all urls", administrators, "all", "url"),
             policy(service, "all functions", administrators, "all", "database", "udf"),
-            // ALL does not include this access type in Ranger's service definition.
+            // In Ranger's service definition, the access type "all" does not include
+            // "tempudfadmin".
             policy(service, "temporary functions", administrators, "tempudfadmin", "global"),
             systemTablesPolicy(service, administrators))) {
       store.policies().create(policy, AUTHOR);
@@ -54,7 +55,7 @@ final class InitialPolicies {
     return service;
   }
 
-  /** Creates the policy for the system database, which patterns do not cover. */
+  /** Creates the policy for the system database, because wildcard policies do not apply to it. */
   private static RangerPolicy systemTablesPolicy(String service, List<String> administrators) {
     RangerPolicy policy =
         policy(service, "system tables", administrators, "select", "database", "table", "column");

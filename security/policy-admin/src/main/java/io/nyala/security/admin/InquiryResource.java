@@ -83,10 +83,10 @@ public final class InquiryResource {
   }
 
   /**
-   * A question whether a user may do something. It asks either for an access type on a resource or
-   * for a statement.
+   * An access check to evaluate for a user. It contains either an access type and a resource, or a
+   * SQL statement.
    *
-   * @param groups null for the groups that the user has
+   * @param groups null to look up the user's actual groups
    * @param clientAddress null for the loopback address
    * @param access Ranger's name of the access type; null with a statement
    * @param resource names by kind: database, table, column, url, udf, global, hiveservice; null
@@ -133,8 +133,8 @@ public final class InquiryResource {
    * Summary of the requests that were taken from the audit log.
    *
    * @param questions number of distinct requests
-   * @param complete false if there were more requests than can be evaluated; ask for fewer days
-   *     then
+   * @param complete false if there were more requests than can be evaluated; the caller should then
+   *     request fewer days
    */
   record AuditSummary(int questions, boolean complete) {}
 
@@ -172,7 +172,8 @@ public final class InquiryResource {
                 evaluation.drafts() == null ? List.of() : evaluation.drafts(),
                 evaluation.deleted() == null ? List.of() : evaluation.deleted(),
                 user);
-    // The policy engines change the sets that they get, so the coordinator gets copies.
+    // Ranger's policy engines modify the policy sets that are passed to them, so the sets are
+    // copied for the coordinator first.
     List<PolicySet> sent = statements.isEmpty() ? List.of() : List.of(current.copy(), draft.copy());
     Set<Question> recorded = new LinkedHashSet<>();
     boolean complete = !again || addAuditedRequests(evaluation.auditDays(), recorded);
@@ -195,7 +196,7 @@ public final class InquiryResource {
   }
 
   /**
-   * Lets a coordinator evaluate statements.
+   * Sends statements to a coordinator for evaluation and waits for the outcomes.
    *
    * @param policies the current policies and the draft
    */
@@ -301,8 +302,8 @@ public final class InquiryResource {
   }
 
   /**
-   * A user, group or role that had or was denied access, and the policy that decided, in the state
-   * of that time.
+   * A user, group or role that had or was denied access, and the policy that decided, as that
+   * policy was at the requested time.
    */
   record Right(Holder holder, @Nullable RangerPolicy policy) {}
 
@@ -385,8 +386,8 @@ public final class InquiryResource {
    * The explanation of a recorded decision.
    *
    * @param entry the audit record
-   * @param policies the policies on the resource that name the user or one of the user's groups or
-   *     roles, in the state of that time
+   * @param policies the policies on the resource that list the user or one of the user's groups or
+   *     roles, as they were at the time of the decision
    */
   record Explanation(JsonNode entry, List<Answer> answers, List<RangerPolicy> policies) {}
 
@@ -424,7 +425,7 @@ public final class InquiryResource {
     return new Explanation(entry.get(), answers, decided);
   }
 
-  /** Returns the questions that a recorded request asked, one per column. */
+  /** Converts an audit record to the access checks that it stands for, one per column. */
   private static List<Question> questions(JsonNode entry) {
     Map<String, String> resource = resource(entry);
     List<Question> questions = new ArrayList<>();

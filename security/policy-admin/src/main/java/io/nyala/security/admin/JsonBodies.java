@@ -71,7 +71,7 @@ final class JsonBodies implements MessageBodyReader<Object>, MessageBodyWriter<O
           return Date.from(
               OffsetDateTime.parse(parser.getText().trim(), RANGER_DATE_FORMAT).toInstant());
         } catch (DateTimeParseException e) {
-          // The text has one of the other formats.
+          // The superclass parses the remaining formats.
         }
       }
       return super.deserialize(parser, context);

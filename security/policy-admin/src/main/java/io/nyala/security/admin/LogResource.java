@@ -29,7 +29,7 @@ public final class LogResource {
     this.caller = caller;
   }
 
-  /** The level that a logger is to have until the process ends. */
+  /** A request to set the level of a logger. The level is not persisted across restarts. */
   record LogLevelRequest(@Nullable String loggerName, @Nullable String logLevel) {}
 
   @POST
@@ -50,7 +50,7 @@ public final class LogResource {
       throw PolicyAdminException.unavailable(
           "The log level cannot be changed, because this process does not log with log4j: " + e);
     }
-    // Jersey sends a text without quotes, but Ranger's client expects JSON.
+    // Jersey would send a plain string without quotes, but Ranger's client expects JSON.
     return PolicyJson.write("Log level of " + wish.loggerName() + " is " + level);
   }
 }

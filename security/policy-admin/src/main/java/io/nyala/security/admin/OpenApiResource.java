@@ -110,7 +110,10 @@ public final class OpenApiResource {
   }
 
   /**
-   * @param methods several methods if the content type of the body selects among them
+   * Returns the OpenAPI operation for one path and HTTP method.
+   *
+   * @param methods the Java methods that serve the operation; several if they accept different
+   *     content types
    */
   private static Map<String, Object> operation(String verb, String address, List<Method> methods) {
     Map<String, Object> operation = new LinkedHashMap<>();

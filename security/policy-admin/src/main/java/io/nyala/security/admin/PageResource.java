@@ -20,8 +20,8 @@ import java.util.Map;
 @Path("/")
 public final class PageResource {
   /**
-   * Allows scripts and styles from the server's own files only, so that a script in the text of a
-   * policy could not run.
+   * Allows scripts and styles from the server's own files only, so that a script that is injected
+   * into a policy cannot run.
    */
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Questions about statements that wait for a coordinator. A coordinator fetches them after its next
- * poll for policies. Thread-safe.
+ * A queue of requests ("questions") to evaluate SQL statements under given policies. Only a
+ * coordinator can compile statements, so a coordinator fetches the requests after its next poll for
+ * policies. Thread-safe.
  */
 final class PendingEvaluations {
   /** Maximum number of waiting questions. Each blocks a thread of the server. */
@@ -86,7 +87,7 @@ final class PendingEvaluations {
     }
   }
 
-  /** Returns whether a question waits that {@link #take} would return. */
+  /** Returns whether {@link #take} would return a question for the service. */
   synchronized boolean hasPendingQuestion(String service) {
     return waiting.values().stream().anyMatch(each -> isWaitingFor(each, service));
   }

@@ -57,14 +57,15 @@ public final class PolicyAdminServer implements AutoCloseable {
   private static final long MAX_BODY_BYTES = 16L << 20;
 
   /**
-   * How long a question waits for a coordinator. Coordinators may poll for policies only once a
-   * minute.
+   * How long a request to evaluate statements waits for a coordinator's answer. Coordinators may
+   * poll for policies only once a minute.
    */
   private static final Duration EVALUATION_TIMEOUT = Duration.ofSeconds(75);
 
   /**
-   * Logger that warns of every resource that is registered as an object. The reference keeps its
-   * changed level from being garbage-collected.
+   * Jersey's logger that writes a warning for every resource that is registered as an instance.
+   * This class raises its level. The strong reference prevents the logger, and thereby that
+   * setting, from being garbage-collected.
    */
   private static final Logger JERSEY_PROVIDER_LOG =
       Logger.getLogger("org.glassfish.jersey.internal.inject.Providers");

@@ -12,9 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import javax.sql.ConnectionPoolDataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 
-/**
- * Opens the database that the configuration names: H2 inside the process, or a PostgreSQL server.
- */
+/** Opens the configured policy database: H2 inside the process, or a PostgreSQL server. */
 final class PolicyDatabase {
   private static final String POSTGRES_DATA_SOURCE_CLASS =
       "org.postgresql.ds.PGConnectionPoolDataSource";
@@ -24,7 +22,8 @@ final class PolicyDatabase {
   /**
    * Creates the connection pool. Does not connect to a server yet.
    *
-   * @throws NyalaException INVALID_CONFIGURATION for the URL of another database
+   * @throws NyalaException INVALID_CONFIGURATION if the JDBC URL is neither for H2 nor for
+   *     PostgreSQL
    */
   static JdbcConnectionPool open(SiteConfiguration configuration) throws IOException {
     Path directory = Path.of(configuration.get(SecurityKeys.WORK_DIR)).toAbsolutePath();

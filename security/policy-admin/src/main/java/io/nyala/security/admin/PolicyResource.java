@@ -93,7 +93,7 @@ public final class PolicyResource {
       @QueryParam("policyname") @Nullable String name,
       @QueryParam("zoneName") @Nullable String zone,
       @Context HttpServletRequest request) {
-    // RangerClient sends the parameter in either form.
+    // RangerClient spells the parameter either "servicename" or "serviceName".
     String owner = service == null ? sameService : service;
     editors.delete(
         request,

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /**
  * Declares parameters that a method reads from the request itself and not through its Java
- * parameters. The {@linkplain OpenApiResource OpenAPI description} needs them. Each text holds
+ * parameters. The {@linkplain OpenApiResource OpenAPI description} needs them. Each string holds
  * names separated by commas.
  */
 @Retention(RetentionPolicy.RUNTIME)

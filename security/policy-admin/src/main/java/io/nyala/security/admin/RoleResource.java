@@ -61,8 +61,8 @@ public final class RoleResource {
   }
 
   /**
-   * Returns the names of the roles that name the user directly. Every user may ask for their own
-   * roles.
+   * Returns the names of the roles of which the user is a direct member. Every user may ask for
+   * their own roles.
    */
   @GET
   @Path("/user/{user}")

@@ -22,14 +22,14 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.util.RangerUserStore;
 
 /**
- * Returns the users whom the policies and roles of a service name, with their groups. Ranger's
- * plugins call this the user store. The policy admin does not store users, so the version is
- * computed from the content. Thread-safe.
+ * Provides the users that are listed in the policies and roles of a service, with their groups.
+ * Ranger's plugins call this the user store. The policy admin does not store users, so the version
+ * is computed from the content. Thread-safe.
  */
 final class UserStore {
   /**
-   * How long a result is cached. Looking up the groups of all users may take a directory service
-   * some time, and every plugin asks.
+   * How long a result is cached. Looking up the groups of all users in a directory service can be
+   * slow, and every plugin polls for the result.
    */
   private static final Duration CACHE_LIFETIME = Duration.ofSeconds(30);
 
@@ -79,6 +79,7 @@ final class UserStore {
     found.setUserAttrMapping(new HashMap<>());
     found.setGroupAttrMapping(new HashMap<>());
     byte[] content = PolicyJson.write(byUser).getBytes(StandardCharsets.UTF_8);
+    // The version is a non-negative hash of the content.
     found.setUserStoreVersion(
         UUID.nameUUIDFromBytes(content).getMostSignificantBits() & Long.MAX_VALUE);
     found.setUserStoreUpdateTime(Date.from(now));

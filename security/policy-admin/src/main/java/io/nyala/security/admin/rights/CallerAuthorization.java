@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether the caller of a request may read or change policies, and audits the decision.
- * Every user with a Kerberos ticket can cause refusals. Only a few refusals per second are
- * therefore recorded individually, as for logins; the others are counted. Thread-safe.
+ * Every user with a Kerberos ticket can cause refusals. Only a few refusals per second therefore
+ * get their own audit record. Further refusals are only counted, as refused logins are.
+ * Thread-safe.
  */
 public final class CallerAuthorization {
   /**
@@ -42,7 +43,8 @@ public final class CallerAuthorization {
   /**
    * @param downloaders user names and full principals
    * @param engines full principals of the services that send requests on behalf of their users.
-   *     Short names are not accepted, because executors may have the same ones.
+   *     Short names are not accepted, because an executor may have the same short name as a
+   *     coordinator.
    */
   public CallerAuthorization(
       Set<String> administrators,
@@ -106,7 +108,7 @@ public final class CallerAuthorization {
    * happens. Returns the caller's name.
    *
    * @param action the change, for example {@code policy-update}
-   * @param resource null if the request names none
+   * @param resource null if the request specifies no resource
    */
   public String requireAdministrator(
       HttpServletRequest request, String action, @Nullable String resource) {
@@ -134,11 +136,12 @@ public final class CallerAuthorization {
   }
 
   /**
-   * Checks that a user may change privileges or roles, and returns the name of that user. This is
-   * the user whom a query engine names, or the caller if the caller is an administrator. The change
-   * is audited before it happens.
+   * Checks that a user may change privileges or roles, and returns the name of that user. If the
+   * caller is a query engine, this is the user on whose behalf it acts. Otherwise it is the caller,
+   * who must be an administrator. The change is audited before it happens.
    *
-   * @param named the user whom the request names; ignored unless the caller is a query engine
+   * @param named the grantor that the request specifies; ignored unless the caller is a query
+   *     engine
    * @param delegated called for users who are not administrators; returns whether they may make the
    *     change
    */

@@ -34,14 +34,14 @@ import org.jspecify.annotations.Nullable;
  * to a resource if a policy that covers the whole resource makes the user a delegated administrator
  * for that kind of access.
  *
- * <p>Users cannot grant what they do not have themselves. A policy on the resource or on one of its
- * tags that withholds anything from the user, even a single row, therefore ends the right to grant.
- * Not thread-safe.
+ * <p>Users cannot grant what they do not have themselves. A user therefore loses the right to grant
+ * if a policy on the resource, or on one of its tags, withholds anything from that user, even a
+ * single row. Not thread-safe.
  */
 final class DelegatedAdministration {
   /**
-   * Placeholders in policies that stand for the current user, or for an owner who is not known
-   * here.
+   * Placeholders in policies that stand for the current user, or for the owner of the resource,
+   * which the policy admin cannot determine.
    */
   private static final List<String> USER_PLACEHOLDERS = List.of("{USER}", "{OWNER}");
 
@@ -72,7 +72,7 @@ final class DelegatedAdministration {
   /**
    * Creates an instance from the current policies of a service.
    *
-   * @param counting selects the policies that count: those of one security zone, or those outside
+   * @param counting selects the policies to consider: those of one security zone, or those outside
    *     all zones
    */
   static DelegatedAdministration of(
@@ -104,8 +104,8 @@ final class DelegatedAdministration {
     }
 
     /**
-     * Returns whether an item may apply to the user. Used for items that restrict access, so that
-     * doubtful cases count as restricted.
+     * Returns whether an item may apply to the user. An item with a user placeholder is assumed to
+     * apply. This is the safe choice for items that restrict access.
      */
     boolean mayBeNamedBy(RangerPolicyItem item) {
       return isNamedBy(item) || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains);
@@ -114,7 +114,7 @@ final class DelegatedAdministration {
 
   /**
    * Returns whether a name is a pattern. Names that depend on the current user, such as {@code
-   * {USER}}, count as patterns too.
+   * {USER}}, are also treated as patterns.
    */
   private static boolean isPattern(String name) {
     return !name.equals("*") && name.chars().anyMatch(c -> c == '*' || c == '?' || c == '{');
@@ -150,7 +150,8 @@ final class DelegatedAdministration {
     Map<String, Object> named = new HashMap<>(resource);
     named.values().removeIf("*"::equals);
     boolean leaf = named.containsKey("column") || named.containsKey("udf");
-    // A user who may grant on all data by a pattern may still have no access to the audit tables.
+    // Wildcard policies do not apply to the system database, which contains the audit tables. Only
+    // policies that list it explicitly can delegate the right to grant on it.
     boolean system = SystemDatabase.is(String.valueOf(resource.get("database")));
     Set<String> missing = new HashSet<>(accesses);
     for (RangerPolicy policy : policies) {
@@ -174,8 +175,9 @@ final class DelegatedAdministration {
   }
 
   /**
-   * Returns whether another user has written row filters, or masks, for a part of the resource. If
-   * there are several, only the first one applies, so a new one could replace them.
+   * Returns whether another user has written row filters, or masks, for a part of the resource. Of
+   * several matching filters or masks only the first applies, so a new policy could override that
+   * user's policy.
    *
    * @param policyType type of the policies to look for: row filters or masks. The result is false
    *     for access policies.

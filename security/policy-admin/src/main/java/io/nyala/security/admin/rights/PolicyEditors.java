@@ -32,15 +32,15 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
  *
  * <p>Otherwise delegated administrators could undo what administrators denied or hid.
  *
- * <p>The text of a filter or mask may read other tables only if its editor may read them;
- * coordinators check that. It may also read every column of the protected table, so its editor must
- * have the right to grant on the whole table. For policies of security zones see {@link
- * ZoneRights}.
+ * <p>The SQL expression of a filter or mask may read other tables only if its editor may read them,
+ * which coordinators check. The expression can also read every column of the protected table, so
+ * its editor must have the right to grant on the whole table. For policies of security zones see
+ * {@link ZoneRights}.
  */
 public final class PolicyEditors {
   /**
-   * Maximum number of combinations of names in a policy that is evaluated. No policy that is
-   * written by hand has more.
+   * Maximum number of combinations of names in a policy that a delegated administrator may edit.
+   * Policies that are written by hand stay below this limit.
    */
   private static final int MAX_RESOURCES = 1_000;
 
@@ -72,8 +72,8 @@ public final class PolicyEditors {
   }
 
   /**
-   * Returns a policy that the caller may read. If the caller may not read it, the answer is the
-   * same whether the policy exists or not.
+   * Returns a policy that the caller may read. If the caller may not read it, the error is the same
+   * whether the policy exists or not.
    */
   public RangerPolicy requireReader(HttpServletRequest request, Supplier<RangerPolicy> policy) {
     RangerPolicy found = require(request, policy, Editor::mayRead);
@@ -216,8 +216,8 @@ public final class PolicyEditors {
     }
 
     /**
-     * Returns the delegation rules of the policy's zone, because only policies of the same zone
-     * count.
+     * Returns the delegation rules of the policy's zone, because only policies of that zone can
+     * delegate rights in it.
      */
     private DelegatedAdministration delegation(RangerPolicy policy) {
       String zone = Objects.toString(policy.getZoneName(), "");

@@ -22,7 +22,7 @@ import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements GRANT and REVOKE as changes of one access policy per resource. That policy names
+ * Implements GRANT and REVOKE as changes of one access policy per resource. That policy covers
  * exactly the resource of the statement; the first GRANT creates it. Privileges that other policies
  * give, for example by wildcards, are not changed. Thread-safe.
  */
@@ -69,7 +69,7 @@ public final class PolicyGrants {
   /**
    * Checks that a request is complete.
    *
-   * @throws PolicyAdminException 400 if the request names no resource, no grantee or no access type
+   * @throws PolicyAdminException 400 if the request has no resource, no grantee or no access type
    */
   public static void requireComplete(@Nullable GrantRevokeRequest request) {
     if (request == null
@@ -90,8 +90,7 @@ public final class PolicyGrants {
   }
 
   /**
-   * Returns whether a user who is not an administrator may change the privileges that the request
-   * names.
+   * Returns whether a user who is not an administrator may change the privileges in the request.
    */
   public boolean mayGrant(String service, GrantRevokeRequest request, String grantor) {
     Set<String> groups = request.getGrantorGroups() == null ? Set.of() : request.getGrantorGroups();
@@ -298,7 +297,7 @@ public final class PolicyGrants {
   }
 
   /**
-   * Revokes privileges from one principal. Removes the principal from every item that names it, and
+   * Revokes privileges from one principal. Removes the principal from every item that lists it, and
    * adds an item with the remaining privileges.
    */
   private static void revoke(

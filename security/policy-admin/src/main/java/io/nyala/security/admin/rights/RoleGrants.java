@@ -26,7 +26,7 @@ public final class RoleGrants {
   /**
    * Checks that a request is complete.
    *
-   * @throws PolicyAdminException 400 if the request names no role or no grantee
+   * @throws PolicyAdminException 400 if the request has no role or no grantee
    */
   public static void requireComplete(@Nullable GrantRevokeRoleRequest request) {
     if (request == null

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * 401.
  *
  * <p>After a login, a signed cookie saves polling plugins further handshakes, but it is accepted
- * for reads only. Browsers send credentials on their own, so their changes need an additional
- * header that pages of other sites cannot set.
+ * for reads only. Browsers send credentials automatically. To prevent cross-site request forgery, a
+ * modifying request from a browser therefore needs an additional header that pages of other sites
+ * cannot set.
  */
 public final class SpnegoFilter implements Filter {
   /** Request attribute with the full principal. */

@@ -11,9 +11,14 @@ import org.apache.ranger.plugin.model.RangerSecurityZone;
  * Determines what a user may do with the policies of security zones. Administrators of a zone may
  * write its policies, and auditors of a zone may read them.
  *
- * <p>Two kinds of policies remain reserved for policy administrators: row filters and custom masks,
- * because their texts could read tables outside the zone, and policies that name the system
- * database, which a zone may contain only by a pattern.
+ * <p>Two kinds of policies are reserved for policy administrators:
+ *
+ * <ul>
+ *   <li>row filters and custom masks, because their SQL expressions could read tables outside the
+ *       zone,
+ *   <li>policies that explicitly list the system database, because a zone may include that database
+ *       merely through a wildcard.
+ * </ul>
  *
  * @param zones all existing zones
  * @param user the user who sends the request, with groups and roles

@@ -15,7 +15,7 @@ import org.apache.ranger.plugin.store.ServiceStore;
 /**
  * Service definitions, which describe resources and access types. Ranger's own definitions for Hive
  * and for tags cannot be changed. Others can be added for further plugins that download policies
- * from here.
+ * from this server.
  */
 public final class Definitions {
   private final EntityStore store;
@@ -59,7 +59,7 @@ public final class Definitions {
   }
 
   Optional<RangerServiceDef> find(Connection connection, String name) throws SQLException {
-    // Ranger changes the definitions that it reads, so every caller gets a copy.
+    // Ranger's classes modify the definitions that are passed to them, so every caller gets a copy.
     return name.equals("hive")
         ? Optional.of(PolicyJson.hiveServiceDef())
         : all(connection).stream().filter(each -> each.getName().equals(name)).findFirst();

@@ -16,10 +16,11 @@ import org.apache.ranger.plugin.model.RangerBaseModelObject;
  * columns for searching.
  *
  * @param kind value of the kind column
- * @param serviceOf returns the service to which an object belongs, empty text for none
+ * @param serviceOf returns the service to which an object belongs, or an empty string if there is
+ *     none
  * @param nameOf returns a name that is unique within the service
- * @param signatureOf returns a value that is equal for objects on the same resources, empty text
- *     for none
+ * @param signatureOf returns a value that is equal for objects on the same resources, or an empty
+ *     string if the object has no resources
  */
 record EntityTable<T extends RangerBaseModelObject>(
     String kind,

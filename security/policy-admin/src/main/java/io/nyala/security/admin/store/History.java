@@ -57,8 +57,8 @@ public final class History {
    * nothing.
    *
    * @param drafts policies with the id of the policy that they replace, or with a new name
-   * @param deleted ids
-   * @throws PolicyAdminException as the changes themselves would
+   * @param deleted ids of the policies to delete
+   * @throws PolicyAdminException if one of the changes is invalid
    */
   public PolicySet policiesAfter(
       String service, List<RangerPolicy> drafts, Collection<Long> deleted, String user) {

@@ -157,8 +157,8 @@ public final class Policies {
   /**
    * Creates policies, or replaces those with the same service, zone and name; either all or none.
    *
-   * @param override whether to delete all other policies of the services that are named
-   * @return number of given policies
+   * @param override whether to delete all other policies of the imported policies' services
+   * @return number of imported policies
    */
   public int importAll(List<RangerPolicy> given, boolean override, String user) {
     return store.write(

@@ -116,8 +116,9 @@ final class PolicyValidation {
   }
 
   /**
-   * Returns whether the named levels start at the top level. The behaviour of the policy engine is
-   * unpredictable for a column without its table: it would match nothing or everything.
+   * Returns whether the given resource levels start at the top of a resource hierarchy, such as
+   * database, table, column. The behaviour of the policy engine is unpredictable for a column
+   * without its table: it would match nothing or everything.
    */
   private boolean startsAtTheTop(int type, Set<String> keys) {
     return helper.getResourceHierarchies(type).stream()

@@ -16,13 +16,12 @@ public final class ResourceMatch {
   private ResourceMatch() {}
 
   /**
-   * Returns whether the resource equals, contains or lies within the held resources.
+   * Returns whether {@code resource} equals, contains or is contained in {@code held}.
    *
    * @param policyType selects the resources of the service definition that apply
    * @param held names and patterns of the policy, zone or tag, by resource level (such as database,
    *     table and column)
-   * @param resource names by resource level; without a name for the lower levels, it stands for all
-   *     objects on these levels
+   * @param resource names by resource level; an omitted lower level means all objects on that level
    */
   public static MatchType of(
       RangerServiceDef definition,

@@ -6,7 +6,7 @@ import java.util.Locale;
  * One recorded state of an object, with author and time.
  *
  * @param kind for example {@code policy}
- * @param version version of the object; a deletion counts as a version
+ * @param version version of the object; a deletion also increments the version
  * @param service service to which the object belongs, empty for none
  * @param timeMillis epoch milliseconds
  * @param json the object; for a deletion its last state

@@ -81,7 +81,7 @@ public final class Roles {
         });
   }
 
-  /** Deletes a role. Fails if a policy or another role names it. */
+  /** Deletes a role. Fails if a policy or another role refers to it. */
   public void delete(long id, String user) {
     store.write(
         connection -> {

@@ -32,7 +32,8 @@ final class Schema {
   /**
    * Upgrades the tables.
    *
-   * @throws SQLException also if a later release has created the database
+   * @throws SQLException if a statement fails, or if a newer release of Nyala has already upgraded
+   *     the database
    */
   static void upgrade(Connection connection) throws SQLException {
     run(connection, "CREATE TABLE IF NOT EXISTS schema_step (step INT PRIMARY KEY)");
@@ -94,7 +95,7 @@ final class Schema {
             + " BIGINT NOT NULL, change_type INT NOT NULL, policy_id BIGINT NOT NULL, policy_version"
             + " BIGINT NOT NULL, time_millis BIGINT NOT NULL, PRIMARY KEY (service,"
             + " service_version))",
-        // Ids up to this value belong to the definitions that Ranger contains.
+        // Ids up to 1000 are reserved for Ranger's built-in service definitions.
         "INSERT INTO counter (name, last_value) SELECT 'servicedef', 1000 WHERE NOT EXISTS (SELECT 1"
             + " FROM counter WHERE name = 'servicedef')");
     try (Statement statement = connection.createStatement();
@@ -142,7 +143,7 @@ final class Schema {
             json));
   }
 
-  /** Ensures that no zone has id 1, because Ranger's validators take zone 1 for "no zone". */
+  /** Ensures that no zone has id 1, because Ranger's validators interpret that id as "no zone". */
   private static void reserveZoneIdOne(Connection connection) throws SQLException {
     run(
         connection,

@@ -19,8 +19,8 @@ import org.apache.ranger.plugin.store.RangerServiceResourceSignature;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the tags of a service's resources. They are changed in sets, as Ranger's tag
- * synchronization sends them. Each resource has its own tags.
+ * Stores the tags of a service's resources. Changes arrive in batches, in the format of Ranger's
+ * tag synchronization service. Each resource has its own tags.
  */
 public final class Tags {
   private final EntityStore store;
@@ -110,7 +110,7 @@ public final class Tags {
   }
 
   /**
-   * Sets, deletes or replaces tags as the request says; either all or none.
+   * Sets, deletes or replaces tags according to the request's operation, in one transaction.
    *
    * @throws PolicyAdminException 404 if there is no such service; 400 if the request is invalid
    */
@@ -140,7 +140,8 @@ public final class Tags {
           }
           owner.setTagVersion(owner.getTagVersion() + 1);
           owner.setTagUpdateTime(versionedObjects.now());
-          // Plugins that poll only for policies are notified by the new version.
+          // Increments the policy version as well, so that plugins that poll only for policies
+          // notice the change.
           services.incrementVersion(connection, owner, Change.SERVICE);
           return owner;
         });

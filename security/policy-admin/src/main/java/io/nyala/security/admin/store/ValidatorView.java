@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the questions that Ranger's validators ask of Ranger's stores, within one transaction.
+ * Provides the lookups that Ranger's validators need from Ranger's store interfaces, within one
+ * transaction. A dynamic proxy forwards each call to the method of this class with the same name.
  * The methods are those of {@code ServiceStore} and {@code SecurityZoneStore} that the validators
  * call; these interfaces have hundreds of other methods.
  */
@@ -88,9 +89,9 @@ final class ValidatorView {
   }
 
   /**
-   * Returns a service definition with complete resources for masks and row filters. Ranger caches
-   * what it derives from a definition as long as the process runs, and would otherwise not know the
-   * hierarchy of these resources.
+   * Returns a normalized service definition, in which the omitted properties of mask and row filter
+   * resources are filled in. Ranger caches the resource hierarchy that it derives from a definition
+   * until the process ends. Without normalizing, the cached hierarchy would lack these resources.
    */
   public @Nullable RangerServiceDef getServiceDefByName(String name) throws SQLException {
     return definitions.find(connection, name).map(ServiceDefUtil::normalize).orElse(null);
