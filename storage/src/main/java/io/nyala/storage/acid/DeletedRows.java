@@ -57,9 +57,9 @@ public final class DeletedRows implements DeletedRowsCache.Deletes {
       lastGroupRows.add(row);
     }
 
-    private void reserveBytes(long more) {
-      memory.reserve(more);
-      bytes += more;
+    private void reserveBytes(long additionalBytes) {
+      memory.reserve(additionalBytes);
+      bytes += additionalBytes;
     }
 
     DeletedRows build() {

@@ -97,17 +97,17 @@ public final class DeletedRowsCache {
    */
   public <T extends Deletes> T get(
       Record key, Class<T> kind, MemoryContext memory, Loader<T> loader) throws IOException {
-    CompletableFuture<Deletes> own = new CompletableFuture<>();
+    CompletableFuture<Deletes> ownResult = new CompletableFuture<>();
     while (true) {
-      Entry known;
+      Entry existingEntry;
       synchronized (this) {
-        known = entries.putIfAbsent(key, new Entry(own, 0));
+        existingEntry = entries.putIfAbsent(key, new Entry(ownResult, 0));
       }
-      if (known == null) {
-        return read(key, own, loader);
+      if (existingEntry == null) {
+        return read(key, ownResult, loader);
       }
       try {
-        Deletes rows = known.rows().join();
+        Deletes rows = existingEntry.rows().join();
         memory.set(rows.bytes());
         return kind.cast(rows);
       } catch (CompletionException e) {

@@ -74,10 +74,10 @@ public final class TransactionalFiles {
    *
    * @param updatable whether rows of the table can be updated and deleted; otherwise its files can
    *     have any format
-   * @param rowIds whether the reader needs the keys of all rows
+   * @param needsRowIds whether the reader needs the keys of all rows
    */
   public Optional<List<VersionedFile>> find(
-      String location, VisibleWrites visible, boolean updatable, boolean rowIds) {
+      String location, VisibleWrites visible, boolean updatable, boolean needsRowIds) {
     Path directory = new Path(location);
     Content content = content(directory);
     if (content == null) {
@@ -98,7 +98,7 @@ public final class TransactionalFiles {
     List<VersionedFile> files = new ArrayList<>();
     for (DirectoryFiles part : parts) {
       if (updatable) {
-        addVersioned(part, deletes, visible, rowIds, files);
+        addVersioned(part, deletes, visible, needsRowIds, files);
       } else {
         part.files().forEach(file -> files.add(new VersionedFile(file, Optional.empty())));
       }
@@ -135,7 +135,7 @@ public final class TransactionalFiles {
    * Returns the bucket number from a file name such as {@code bucket_00001}; empty if the name has
    * another form.
    */
-  public static OptionalInt keyedNumber(DataFile file) {
+  public static OptionalInt bucketOfKeyedFile(DataFile file) {
     Matcher keyed = KEYED_FILE_NAME.matcher(file.name());
     return keyed.matches() ? OptionalInt.of(Integer.parseInt(keyed.group(1))) : OptionalInt.empty();
   }
@@ -158,24 +158,25 @@ public final class TransactionalFiles {
       DirectoryFiles part,
       List<DirectoryFiles> deletes,
       VisibleWrites visible,
-      boolean rowIds,
+      boolean needsRowIds,
       List<VersionedFile> into) {
-    String text =
+    String visibleWritesText =
         part.isVisibleAsWhole(visible)
                 && deletes.stream().allMatch(delete -> delete.isVisibleAsWhole(visible))
             ? ""
             : visible.text();
-    Map<Integer, Long> numbered = new HashMap<>();
+    Map<Integer, Long> rowCountByBucket = new HashMap<>();
     for (DataFile file : part.files()) {
       Matcher keyed = KEYED_FILE_NAME.matcher(file.name());
       boolean hasKeys = keyed.matches();
-      OptionalInt number = hasKeys ? OptionalInt.of(Integer.parseInt(keyed.group(1))) : plain(file);
-      List<FileReference> relevant = deleteFilesOfBucket(deletes, number);
+      OptionalInt number =
+          hasKeys ? OptionalInt.of(Integer.parseInt(keyed.group(1))) : bucketOfKeylessFile(file);
+      List<FileReference> deleteFiles = deleteFilesOfBucket(deletes, number);
       long firstRow = 0;
-      boolean needsKeys = rowIds || !relevant.isEmpty();
+      boolean needsKeys = needsRowIds || !deleteFiles.isEmpty();
       if (!hasKeys && number.isPresent() && needsKeys) {
-        firstRow = numbered.getOrDefault(number.getAsInt(), 0L);
-        numbered.put(number.getAsInt(), firstRow + rowCount.applyAsLong(file));
+        firstRow = rowCountByBucket.getOrDefault(number.getAsInt(), 0L);
+        rowCountByBucket.put(number.getAsInt(), firstRow + rowCount.applyAsLong(file));
       }
       if (number.isEmpty() && needsKeys) {
         throw new NyalaException(
@@ -193,8 +194,8 @@ public final class TransactionalFiles {
                       part.directory() == null ? 0 : part.directory().last(),
                       encodeBucketId(number.orElse(0), part.directory()),
                       firstRow,
-                      text,
-                      relevant))));
+                      visibleWritesText,
+                      deleteFiles))));
     }
   }
 
@@ -202,7 +203,7 @@ public final class TransactionalFiles {
    * Returns the bucket number from a file name such as {@code 000001_0}; empty if the name has
    * another form.
    */
-  public static OptionalInt plain(DataFile file) {
+  public static OptionalInt bucketOfKeylessFile(DataFile file) {
     Matcher matcher = KEYLESS_FILE_NAME.matcher(file.name());
     return matcher.matches()
         ? OptionalInt.of(Integer.parseInt(matcher.group(1)))
@@ -309,28 +310,28 @@ public final class TransactionalFiles {
    * streaming client appends to its file while others read it.
    */
   private List<DataFile> withFlushedLengths(List<DataFile> files) {
-    Map<String, DataFile> flushed = new HashMap<>();
+    Map<String, DataFile> sideFilesByDataPath = new HashMap<>();
     for (DataFile file : files) {
       if (file.name().endsWith(FLUSH_LENGTH_SUFFIX)) {
-        flushed.put(
+        sideFilesByDataPath.put(
             file.path().substring(0, file.path().length() - FLUSH_LENGTH_SUFFIX.length()), file);
       }
     }
-    if (flushed.isEmpty()) {
+    if (sideFilesByDataPath.isEmpty()) {
       return files;
     }
     List<DataFile> valid = new ArrayList<>();
     for (DataFile file : files) {
-      DataFile lengths = flushed.get(file.path());
+      DataFile sideFile = sideFilesByDataPath.get(file.path());
       if (!file.name().endsWith(FLUSH_LENGTH_SUFFIX)) {
-        valid.add(lengths == null ? file : file.asGrowing(readLastFlushedLength(lengths)));
+        valid.add(sideFile == null ? file : file.asGrowing(readLastFlushedLength(sideFile)));
       }
     }
     return valid;
   }
 
-  private long readLastFlushedLength(DataFile lengths) {
-    Path path = new Path(lengths.path());
+  private long readLastFlushedLength(DataFile sideFile) {
+    Path path = new Path(sideFile.path());
     // Reads to the end of the stream, because the NameNode reports an outdated length for a file
     // that is still being written.
     try (InputStream in = hdfs.fileSystem(path).open(path)) {

@@ -36,7 +36,7 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
    */
   static VisibleDirectories choose(
       List<WriteDirectory> all, VisibleWrites visible, Predicate<WriteDirectory> isCompacted) {
-    List<WriteDirectory> known =
+    List<WriteDirectory> committedDirectories =
         all.stream()
             .filter(
                 directory ->
@@ -44,17 +44,17 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
                         || visible.transactions().isTxnValid(directory.compaction()))
             .toList();
     Optional<WriteDirectory> base =
-        known.stream()
+        committedDirectories.stream()
             .filter(directory -> directory.kind() == Kind.BASE)
             .filter(directory -> isVisible(directory, visible, isCompacted))
             .max(
                 Comparator.comparingLong(WriteDirectory::last)
                     .thenComparingLong(WriteDirectory::compaction));
     if (base.isEmpty()) {
-      requireNotCompactedAway(known, isCompacted);
+      requireNotCompactedAway(committedDirectories, isCompacted);
     }
-    long merged = base.map(WriteDirectory::last).orElse(0L);
-    return new VisibleDirectories(base, deltas(known, visible, merged));
+    long baseWriteId = base.map(WriteDirectory::last).orElse(0L);
+    return new VisibleDirectories(base, deltas(committedDirectories, visible, baseWriteId));
   }
 
   /**
@@ -64,15 +64,15 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
    */
   private static boolean isVisible(
       WriteDirectory base, VisibleWrites visible, Predicate<WriteDirectory> isCompacted) {
-    boolean complete = hasNoOpenWriteUpTo(base.last(), visible);
+    boolean hasNoOpenWrites = hasNoOpenWriteUpTo(base.last(), visible);
     if (base.compaction() != 0) {
-      return complete;
+      return hasNoOpenWrites;
     }
     // If earlier writes are open, a compacted base may contain rows that the reader must not see
     // yet.
     return visible.writes().isWriteIdValid(base.last())
-        ? complete || !isCompacted.test(base)
-        : complete && isCompacted.test(base);
+        ? hasNoOpenWrites || !isCompacted.test(base)
+        : hasNoOpenWrites && isCompacted.test(base);
   }
 
   /**
@@ -82,8 +82,8 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
    * @throws NyalaException STALE_SNAPSHOT
    */
   private static void requireNotCompactedAway(
-      List<WriteDirectory> known, Predicate<WriteDirectory> isCompacted) {
-    for (WriteDirectory directory : known) {
+      List<WriteDirectory> committedDirectories, Predicate<WriteDirectory> isCompacted) {
+    for (WriteDirectory directory : committedDirectories) {
       if (directory.kind() == Kind.BASE
           && (directory.compaction() != 0 || isCompacted.test(directory))) {
         throw new NyalaException(
@@ -113,11 +113,11 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
    * statements or kinds.
    */
   private static List<WriteDirectory> deltas(
-      List<WriteDirectory> known, VisibleWrites visible, long merged) {
+      List<WriteDirectory> committedDirectories, VisibleWrites visible, long baseWriteId) {
     List<WriteDirectory> candidates = new ArrayList<>();
-    for (WriteDirectory directory : known) {
+    for (WriteDirectory directory : committedDirectories) {
       if (directory.kind() != Kind.BASE
-          && directory.last() > merged
+          && directory.last() > baseWriteId
           && visible.isAnyVisible(directory.first(), directory.last())) {
         candidates.add(directory);
       }

@@ -22,7 +22,7 @@ public final class VisibleRows implements BatchFilter {
 
   private final RowKeys keys;
   private final DeletedRows deletes;
-  private final @Nullable ValidWriteIdList visible;
+  private final @Nullable ValidWriteIdList visibleWrites;
   private final int rowIdPosition;
 
   /**
@@ -37,14 +37,17 @@ public final class VisibleRows implements BatchFilter {
   /**
    * Creates a filter for one file.
    *
-   * @param visible the writes that the reader sees; null if it sees all writes of the file
+   * @param visibleWrites the writes that the reader sees; null if it sees all writes of the file
    * @param rowIdPosition position of ROW__ID in the scan's output; -1 if it is not there
    */
   public VisibleRows(
-      RowKeys keys, DeletedRows deletes, @Nullable ValidWriteIdList visible, int rowIdPosition) {
+      RowKeys keys,
+      DeletedRows deletes,
+      @Nullable ValidWriteIdList visibleWrites,
+      int rowIdPosition) {
     this.keys = keys;
     this.deletes = deletes;
-    this.visible = visible;
+    this.visibleWrites = visibleWrites;
     this.rowIdPosition = rowIdPosition;
     if (keys.hasConstantGroup()) {
       deletedInGroup = selectGroup(keys.writeId(), keys.bucket());
@@ -58,24 +61,27 @@ public final class VisibleRows implements BatchFilter {
   }
 
   @Override
-  public @Nullable VectorBatch apply(VectorBatch batch, int columns) {
+  public @Nullable VectorBatch apply(VectorBatch batch, int outputColumnCount) {
     int size = batch.size();
     int[] kept = new int[size];
     for (int i = 0; i < size; i++) {
       kept[i] = i;
     }
     int count = size;
-    if (visible != null) {
+    if (visibleWrites != null) {
       count =
           retainVisibleWrites(
-              visible, longValues(batch, columns + keys.versionColumn()), kept, count);
+              visibleWrites,
+              longValues(batch, outputColumnCount + keys.versionColumn()),
+              kept,
+              count);
     }
     if (!deletes.isEmpty()) {
-      count = retainUndeleted(batch, columns, kept, count);
+      count = retainUndeleted(batch, outputColumnCount, kept, count);
     }
-    Vector[] output = new Vector[columns];
-    for (int i = 0; i < columns; i++) {
-      output[i] = i == rowIdPosition ? rowIds(batch, columns) : batch.column(i);
+    Vector[] output = new Vector[outputColumnCount];
+    for (int i = 0; i < outputColumnCount; i++) {
+      output[i] = i == rowIdPosition ? rowIds(batch, outputColumnCount) : batch.column(i);
     }
     return BatchFilter.keep(new VectorBatch(size, output), kept, count);
   }
@@ -87,14 +93,14 @@ public final class VisibleRows implements BatchFilter {
       ValidWriteIdList writes, long[] writeIds, int[] rows, int count) {
     int kept = 0;
     long last = -1;
-    boolean seen = false;
+    boolean isVisible = false;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       if (writeIds[row] != last) {
         last = writeIds[row];
-        seen = writes.isWriteIdValid(last);
+        isVisible = writes.isWriteIdValid(last);
       }
-      if (seen) {
+      if (isVisible) {
         rows[kept++] = row;
       }
     }
@@ -102,15 +108,17 @@ public final class VisibleRows implements BatchFilter {
   }
 
   /** Removes the deleted rows from {@code rows}. Returns the number of remaining rows. */
-  private int retainUndeleted(VectorBatch batch, int columns, int[] rows, int count) {
+  private int retainUndeleted(VectorBatch batch, int outputColumnCount, int[] rows, int count) {
     if (keys.hasConstantGroup() && deletedInGroup.length == 0) {
       return count;
     }
-    long[] numbers = longValues(batch, columns + keys.rowColumn());
+    long[] numbers = longValues(batch, outputColumnCount + keys.rowColumn());
     long[] writeIds =
-        keys.writeIdColumn() < 0 ? null : longValues(batch, columns + keys.writeIdColumn());
+        keys.writeIdColumn() < 0
+            ? null
+            : longValues(batch, outputColumnCount + keys.writeIdColumn());
     long[] buckets =
-        keys.bucketColumn() < 0 ? null : longValues(batch, columns + keys.bucketColumn());
+        keys.bucketColumn() < 0 ? null : longValues(batch, outputColumnCount + keys.bucketColumn());
     long lastWriteId = -1;
     long lastBucket = -1;
     int kept = 0;
@@ -147,9 +155,9 @@ public final class VisibleRows implements BatchFilter {
     return searchPosition < deletedInGroup.length && deletedInGroup[searchPosition] == row;
   }
 
-  private Vector rowIds(VectorBatch batch, int columns) {
+  private Vector rowIds(VectorBatch batch, int outputColumnCount) {
     int size = batch.size();
-    long[] numbers = longValues(batch, columns + keys.rowColumn());
+    long[] numbers = longValues(batch, outputColumnCount + keys.rowColumn());
     if (keys.firstRow() != 0) {
       numbers = numbers.clone();
       for (int i = 0; i < size; i++) {
@@ -160,18 +168,19 @@ public final class VisibleRows implements BatchFilter {
         size,
         null,
         List.of(
-            keyPartVector(batch, columns, keys.writeIdColumn(), keys.writeId()),
-            keyPartVector(batch, columns, keys.bucketColumn(), keys.bucket()),
+            keyPartVector(batch, outputColumnCount, keys.writeIdColumn(), keys.writeId()),
+            keyPartVector(batch, outputColumnCount, keys.bucketColumn(), keys.bucket()),
             new LongVector(size, null, numbers)));
   }
 
-  private static Vector keyPartVector(VectorBatch batch, int columns, int column, long constant) {
+  private static Vector keyPartVector(
+      VectorBatch batch, int outputColumnCount, int column, long constant) {
     long[] values;
     if (column < 0) {
       values = new long[batch.size()];
       Arrays.fill(values, constant);
     } else {
-      values = longValues(batch, columns + column);
+      values = longValues(batch, outputColumnCount + column);
     }
     return new LongVector(batch.size(), null, values);
   }

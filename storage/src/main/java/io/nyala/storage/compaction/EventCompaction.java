@@ -86,8 +86,8 @@ final class EventCompaction {
       DataFile file = versioned.file();
       RowVersions keys = versioned.versions().orElseThrow();
       int number =
-          TransactionalFiles.keyedNumber(file)
-              .orElseGet(() -> TransactionalFiles.plain(file).orElseThrow());
+          TransactionalFiles.bucketOfKeyedFile(file)
+              .orElseGet(() -> TransactionalFiles.bucketOfKeylessFile(file).orElseThrow());
       if (file.length() > 0) {
         EventFile events = inspect(new Path(file.path()), file.length(), keys, false);
         if (events.keys() != null && !plan.visible().writes().isWriteIdValid(keys.writeId())) {
@@ -107,7 +107,7 @@ final class EventCompaction {
     for (DataFile file : found) {
       if (file.length() > 0) {
         int number =
-            TransactionalFiles.keyedNumber(file)
+            TransactionalFiles.bucketOfKeyedFile(file)
                 .orElseThrow(
                     () ->
                         new NyalaException(

@@ -83,7 +83,7 @@ final class AdminConnector {
     Path store = Path.of(configuration.get(PolicyAdminKeys.TLS_KEY_STORE));
     String passwordFile = configuration.get(PolicyAdminKeys.TLS_KEY_STORE_PASSWORD_FILE);
     if (!Files.isReadable(store)) {
-      throw invalid("nyala.policy.admin.tls.keystore: " + store + " cannot be read.");
+      throw invalidConfiguration("nyala.policy.admin.tls.keystore: " + store + " cannot be read.");
     }
     SslContextFactory.Server tls = new SslContextFactory.Server();
     tls.setKeyStorePath(store.toUri().toString());
@@ -95,10 +95,10 @@ final class AdminConnector {
               : Files.readAllLines(Path.of(passwordFile)).stream().findFirst().orElse(""));
       tls.start();
     } catch (IOException e) {
-      throw invalid(
+      throw invalidConfiguration(
           "nyala.policy.admin.tls.keystore.password.file: " + passwordFile + " cannot be read.");
     } catch (Exception e) {
-      throw invalid(
+      throw invalidConfiguration(
           "nyala.policy.admin.tls.keystore: " + store + " cannot be used: " + e.getMessage());
     }
     return tls;
@@ -114,13 +114,13 @@ final class AdminConnector {
 
     // guarded by this
     private SSLContext current;
-    private FileTime modified;
+    private FileTime lastModified;
 
     ReloadingSslContextFactory(SiteConfiguration configuration) {
       this.configuration = configuration;
       this.store = Path.of(configuration.get(PolicyAdminKeys.TLS_KEY_STORE));
       this.current = createSslContextFactory(configuration).getSslContext();
-      this.modified = modificationTime(store);
+      this.lastModified = modificationTime(store);
       setSslContext(current);
       setIncludeProtocols("TLSv1.3", "TLSv1.2");
       setIncludeCipherSuites(ALLOWED_CIPHER_SUITES);
@@ -138,8 +138,8 @@ final class AdminConnector {
     @Override
     public synchronized SSLContext getSslContext() {
       FileTime now = modificationTime(store);
-      if (!now.equals(modified)) {
-        modified = now;
+      if (!now.equals(lastModified)) {
+        lastModified = now;
         try {
           current = createSslContextFactory(configuration).getSslContext();
           log.info("Loaded the new certificate from {}", store);
@@ -153,7 +153,7 @@ final class AdminConnector {
     }
   }
 
-  private static NyalaException invalid(String message) {
+  private static NyalaException invalidConfiguration(String message) {
     return new NyalaException(ErrorCode.INVALID_CONFIGURATION, message);
   }
 }

@@ -36,15 +36,15 @@ public final class AuditResource {
    * Returns the newest records first.
    *
    * @param text words that must occur in user, action, resource or reason
-   * @param reads whether to include allowed reads of policies; the policy page itself causes many
-   *     of them
+   * @param includeReads whether to include allowed reads of policies; the policy page itself causes
+   *     many of them
    */
   @GET
-  public List<JsonNode> newest(
+  public List<JsonNode> findNewest(
       @QueryParam("days") @DefaultValue("1") int days,
       @QueryParam("text") @DefaultValue("") String text,
-      @QueryParam("denied") boolean denied,
-      @QueryParam("reads") @DefaultValue("true") boolean reads,
+      @QueryParam("denied") boolean deniedOnly,
+      @QueryParam("reads") @DefaultValue("true") boolean includeReads,
       @QueryParam("limit") @DefaultValue("200") int limit,
       @Context HttpServletRequest request) {
     caller.requireReader(request);
@@ -52,8 +52,8 @@ public final class AuditResource {
     return archive.findNewest(
         clock.instant().minus(Duration.ofDays(Math.max(0, days))),
         entry ->
-            !(denied && entry.path("allowed").asBoolean())
-                && (reads || !CallerAuthorization.isAllowedRead(entry))
+            !(deniedOnly && entry.path("allowed").asBoolean())
+                && (includeReads || !CallerAuthorization.isAllowedRead(entry))
                 && words.stream().allMatch(word -> containsWord(entry, word)),
         Math.min(Math.max(1, limit), MAX_RECORDS));
   }

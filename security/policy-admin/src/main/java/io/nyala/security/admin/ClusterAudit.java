@@ -54,38 +54,40 @@ final class ClusterAudit implements AutoCloseable {
    * @throws io.nyala.spi.error.NyalaException AUTHENTICATION_FAILED if the login for HDFS fails
    */
   static ClusterAudit open(SiteConfiguration configuration) throws IOException {
-    List<Path> local = new ArrayList<>();
-    List<Path> remote = new ArrayList<>();
+    List<Path> directories = new ArrayList<>();
+    List<Path> hdfsDirectories = new ArrayList<>();
     for (String name : configuration.get(PolicyAdminKeys.AUDIT_DIRECTORIES).split(",", -1)) {
       if (name.contains("://")) {
-        remote.add(new Path(name.strip()));
+        hdfsDirectories.add(new Path(name.strip()));
       } else if (!name.isBlank()) {
-        local.add(new Path(java.nio.file.Path.of(name.strip()).toUri()));
+        directories.add(new Path(java.nio.file.Path.of(name.strip()).toUri()));
       }
     }
     org.apache.hadoop.conf.Configuration hadoop = new org.apache.hadoop.conf.Configuration();
     hadoop.addResource("hdfs-site.xml");
     SHORT_TIMEOUT_SETTINGS.forEach((key, value) -> HadoopPreference.set(hadoop, key, value));
-    if (!remote.isEmpty()) {
+    if (!hdfsDirectories.isEmpty()) {
       HadoopLogin.logIn(
           hadoop,
           KerberosLogin.withHost(configuration.get(SecurityKeys.KERBEROS_PRINCIPAL)),
           java.nio.file.Path.of(configuration.get(SecurityKeys.KERBEROS_KEYTAB)));
     }
-    AuditFile own = AuditFile.open(configuration);
-    local.add(new Path(own.directory().toUri()));
+    AuditFile localLog = AuditFile.open(configuration);
+    directories.add(new Path(localLog.directory().toUri()));
     Optional<HdfsAuditCopies> copies =
-        remote.isEmpty()
+        hdfsDirectories.isEmpty()
             ? Optional.empty()
-            : Optional.of(new HdfsAuditCopies(hadoop, own, remote.get(0), name(configuration)));
-    local.addAll(remote);
-    return new ClusterAudit(own, copies, new AuditArchive(hadoop, local));
+            : Optional.of(
+                new HdfsAuditCopies(
+                    hadoop, localLog, hdfsDirectories.get(0), processName(configuration)));
+    directories.addAll(hdfsDirectories);
+    return new ClusterAudit(localLog, copies, new AuditArchive(hadoop, directories));
   }
 
   /**
    * Returns the name that identifies this policy admin among all processes that copy audit files.
    */
-  private static String name(SiteConfiguration configuration) throws UnknownHostException {
+  private static String processName(SiteConfiguration configuration) throws UnknownHostException {
     return "policy-admin-"
         + InetAddress.getLocalHost().getHostName()
         + "-"

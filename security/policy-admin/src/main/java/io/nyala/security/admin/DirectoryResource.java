@@ -67,10 +67,10 @@ public final class DirectoryResource {
   @Path("/service-headers")
   public List<RangerServiceHeaderInfo> serviceHeaders(@Context HttpServletRequest request) {
     caller.requireReader(request);
-    return store.services().all().stream().map(DirectoryResource::header).toList();
+    return store.services().all().stream().map(DirectoryResource::toHeader).toList();
   }
 
-  static RangerServiceHeaderInfo header(RangerService service) {
+  static RangerServiceHeaderInfo toHeader(RangerService service) {
     RangerServiceHeaderInfo header = new RangerServiceHeaderInfo();
     header.setId(service.getId());
     header.setName(service.getName());
@@ -100,10 +100,10 @@ public final class DirectoryResource {
   public List<String> zonesOf(
       @PathParam("service") String service, @Context HttpServletRequest request) {
     caller.requireReader(request);
-    return store.zones().overlapping(service, resource(request));
+    return store.zones().overlapping(service, parseResource(request));
   }
 
-  private static Map<String, Object> resource(HttpServletRequest request) {
+  private static Map<String, Object> parseResource(HttpServletRequest request) {
     Map<String, Object> resource = new HashMap<>();
     for (Map.Entry<String, String[]> parameter : request.getParameterMap().entrySet()) {
       String name = parameter.getKey();
@@ -133,7 +133,7 @@ public final class DirectoryResource {
     // Normalizing fills in the omitted properties of the resource definitions for masks and row
     // filters. Without these properties, mask and row filter policies match nothing.
     RangerServiceDef definition = ServiceDefUtil.normalize(store.definitions().byName(type));
-    Map<String, Object> resource = resource(request);
+    Map<String, Object> resource = parseResource(request);
     List<RangerPolicy> found = new ArrayList<>();
     for (RangerService each : store.services().all()) {
       if (each.getType().equals(type) && (service.isEmpty() || service.equals(each.getName()))) {

@@ -60,7 +60,8 @@ public final class DownloadResource {
       @Context HttpServletRequest request) {
     caller.requireDownloader(request);
     recordDownload(service, pluginId, lastKnownVersion, request);
-    Response response = response(store.downloads().policies(service, lastKnownVersion, deltas));
+    Response response =
+        okOrNotModified(store.downloads().policies(service, lastKnownVersion, deltas));
     if (caller.isEngine(request) && pendingEvaluations.hasPendingQuestion(service)) {
       response.getHeaders().putSingle(RestPolicySource.QUESTIONS_PENDING_HEADER, "statements");
     }
@@ -74,7 +75,7 @@ public final class DownloadResource {
       @QueryParam("lastKnownRoleVersion") @DefaultValue("-1") long lastKnownVersion,
       @Context HttpServletRequest request) {
     caller.requireDownloader(request);
-    return response(store.downloads().roles(service, lastKnownVersion));
+    return okOrNotModified(store.downloads().roles(service, lastKnownVersion));
   }
 
   @GET
@@ -84,7 +85,7 @@ public final class DownloadResource {
       @QueryParam("lastKnownVersion") @DefaultValue("-1") long lastKnownVersion,
       @Context HttpServletRequest request) {
     caller.requireDownloader(request);
-    return response(store.downloads().tags(service, lastKnownVersion));
+    return okOrNotModified(store.downloads().tags(service, lastKnownVersion));
   }
 
   @GET
@@ -94,9 +95,9 @@ public final class DownloadResource {
       @QueryParam("lastKnownUserStoreVersion") @DefaultValue("-1") long lastKnownVersion,
       @Context HttpServletRequest request) {
     caller.requireDownloader(request);
-    return response(
+    return okOrNotModified(
         Optional.of(users.of(service))
-            .filter(known -> known.getUserStoreVersion() != lastKnownVersion));
+            .filter(userStore -> userStore.getUserStoreVersion() != lastKnownVersion));
   }
 
   /** Returns the plugins that have downloaded recently. */
@@ -121,7 +122,7 @@ public final class DownloadResource {
     plugins.put(service + " " + pluginId, info);
   }
 
-  private static Response response(Optional<?> changed) {
+  private static Response okOrNotModified(Optional<?> changed) {
     return changed.isPresent()
         ? Response.ok(changed.get()).build()
         : Response.notModified().build();

@@ -27,22 +27,26 @@ final class ErrorMapping implements ExceptionMapper<Throwable> {
     if (failure instanceof PolicyAdminException error) {
       return response(error.status(), ErrorBody.of(error));
     }
-    if (failure instanceof WebApplicationException known) {
-      int status = known.getResponse().getStatus();
+    if (failure instanceof WebApplicationException webError) {
+      int status = webError.getResponse().getStatus();
       return response(
           status,
-          new ErrorBody(status, known.getResponse().getStatusInfo().getReasonPhrase(), List.of()));
+          new ErrorBody(
+              status, webError.getResponse().getStatusInfo().getReasonPhrase(), List.of()));
     }
-    if (failure instanceof HttpException bad) {
+    if (failure instanceof HttpException httpError) {
       // Jetty parses parameters when they are first accessed, so this exception means that the
       // request is malformed.
       return response(
-          bad.getCode(), new ErrorBody(bad.getCode(), String.valueOf(bad.getReason()), List.of()));
+          httpError.getCode(),
+          new ErrorBody(httpError.getCode(), String.valueOf(httpError.getReason()), List.of()));
     }
-    if (failure instanceof NyalaException missing && missing.code().kind() != ErrorKind.INTERNAL) {
+    if (failure instanceof NyalaException dependencyError
+        && dependencyError.code().kind() != ErrorKind.INTERNAL) {
       // A dependency failed: a disk, a file system or a directory service.
       log.warn("Request failed", failure);
-      return response(503, new ErrorBody(503, String.valueOf(missing.getMessage()), List.of()));
+      return response(
+          503, new ErrorBody(503, String.valueOf(dependencyError.getMessage()), List.of()));
     }
     log.error("Request failed", failure);
     return response(500, new ErrorBody(500, "Internal error; see the server's log", List.of()));

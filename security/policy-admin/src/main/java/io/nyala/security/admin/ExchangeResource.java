@@ -84,12 +84,13 @@ public final class ExchangeResource {
       @QueryParam("isOverride") boolean override, @Context HttpServletRequest request) {
     caller.requireReader(request);
     PolicyFile file = readFormPart(request, "file", new TypeReference<PolicyFile>() {});
-    Map<String, String> services =
+    Map<String, String> serviceNameMapping =
         readFormPart(request, "servicesMapJson", new TypeReference<Map<String, String>>() {});
     if (file == null) {
       throw PolicyAdminException.invalid("file: the form has no part with this name");
     }
-    return importPolicies(file, services == null ? Map.of() : services, override, request);
+    return importPolicies(
+        file, serviceNameMapping == null ? Map.of() : serviceNameMapping, override, request);
   }
 
   private static <T> @Nullable T readFormPart(
@@ -108,7 +109,10 @@ public final class ExchangeResource {
   }
 
   private Map<String, Object> importPolicies(
-      PolicyFile file, Map<String, String> services, boolean override, HttpServletRequest request) {
+      PolicyFile file,
+      Map<String, String> serviceNameMapping,
+      boolean override,
+      HttpServletRequest request) {
     String user = caller.requireAdministrator(request, "policy-import", "policies");
     if (file.policies() == null || file.policies().isEmpty()) {
       throw PolicyAdminException.invalid("policies: the file contains no policies");
@@ -119,8 +123,8 @@ public final class ExchangeResource {
     List<RangerPolicy> policies = new ArrayList<>();
     for (RangerPolicy policy : file.policies()) {
       String service = String.valueOf(policy.getService());
-      if (services.isEmpty() || services.containsKey(service)) {
-        policy.setService(services.getOrDefault(service, service));
+      if (serviceNameMapping.isEmpty() || serviceNameMapping.containsKey(service)) {
+        policy.setService(serviceNameMapping.getOrDefault(service, service));
         policies.add(policy);
       }
     }

@@ -29,25 +29,25 @@ final class InitialPolicies {
     }
     String tags = service + "_tags";
     if (services.stream().noneMatch(each -> each.getName().equals(tags))) {
-      store.services().create(service(tags, "tag", "Tag-based policies"), AUTHOR);
+      store.services().create(newService(tags, "tag", "Tag-based policies"), AUTHOR);
     }
-    RangerService created = service(service, "hive", "Policies of Nyala");
+    RangerService created = newService(service, "hive", "Policies of Nyala");
     created.setTagService(tags);
     store.services().create(created, AUTHOR);
     for (RangerPolicy policy :
         List.of(
-            policy(service, "all", administrators, "all", "database", "table", "column"),
-            policy(service, "all urls", administrators, "all", "url"),
-            policy(service, "all functions", administrators, "all", "database", "udf"),
+            newPolicy(service, "all", administrators, "all", "database", "table", "column"),
+            newPolicy(service, "all urls", administrators, "all", "url"),
+            newPolicy(service, "all functions", administrators, "all", "database", "udf"),
             // In Ranger's service definition, the access type "all" does not include
             // "tempudfadmin".
-            policy(service, "temporary functions", administrators, "tempudfadmin", "global"),
+            newPolicy(service, "temporary functions", administrators, "tempudfadmin", "global"),
             systemTablesPolicy(service, administrators))) {
       store.policies().create(policy, AUTHOR);
     }
   }
 
-  private static RangerService service(String name, String type, String description) {
+  private static RangerService newService(String name, String type, String description) {
     RangerService service = new RangerService();
     service.setName(name);
     service.setType(type);
@@ -58,16 +58,17 @@ final class InitialPolicies {
   /** Creates the policy for the system database, because wildcard policies do not apply to it. */
   private static RangerPolicy systemTablesPolicy(String service, List<String> administrators) {
     RangerPolicy policy =
-        policy(service, "system tables", administrators, "select", "database", "table", "column");
+        newPolicy(
+            service, "system tables", administrators, "select", "database", "table", "column");
     policy.getResources().put("database", new RangerPolicyResource(SystemDatabase.NAME));
     return policy;
   }
 
-  private static RangerPolicy policy(
+  private static RangerPolicy newPolicy(
       String service, String name, List<String> users, String access, String... resources) {
-    Map<String, RangerPolicyResource> everything = new HashMap<>();
+    Map<String, RangerPolicyResource> wildcardResources = new HashMap<>();
     for (String resource : resources) {
-      everything.put(resource, new RangerPolicyResource("*", false, resource.equals("url")));
+      wildcardResources.put(resource, new RangerPolicyResource("*", false, resource.equals("url")));
     }
     RangerPolicyItem item = new RangerPolicyItem();
     item.setUsers(new ArrayList<>(users));
@@ -75,7 +76,7 @@ final class InitialPolicies {
     RangerPolicy policy = new RangerPolicy();
     policy.setService(service);
     policy.setName(name + " for administrators");
-    policy.setResources(everything);
+    policy.setResources(wildcardResources);
     policy.setPolicyItems(new ArrayList<>(List.of(item)));
     return policy;
   }

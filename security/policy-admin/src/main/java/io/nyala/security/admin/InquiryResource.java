@@ -154,10 +154,13 @@ public final class InquiryResource {
     if (evaluation.service() == null) {
       throw PolicyAdminException.invalid("service: the name of the service is missing");
     }
-    List<Question> asked = evaluation.questions() == null ? List.of() : evaluation.questions();
-    boolean again = evaluation.auditDays() > 0;
-    List<Question> statements = asked.stream().filter(each -> each.sql() != null).toList();
-    if (asked.size() > MAX_QUESTIONS || asked.isEmpty() && !again) {
+    List<Question> requestedQuestions =
+        evaluation.questions() == null ? List.of() : evaluation.questions();
+    boolean includesAuditLog = evaluation.auditDays() > 0;
+    List<Question> statements =
+        requestedQuestions.stream().filter(each -> each.sql() != null).toList();
+    if (requestedQuestions.size() > MAX_QUESTIONS
+        || requestedQuestions.isEmpty() && !includesAuditLog) {
       throw PolicyAdminException.invalid("questions: send 1 to " + MAX_QUESTIONS + " questions");
     }
     if (statements.size() > MAX_STATEMENTS) {
@@ -174,25 +177,29 @@ public final class InquiryResource {
                 user);
     // Ranger's policy engines modify the policy sets that are passed to them, so the sets are
     // copied for the coordinator first.
-    List<PolicySet> sent = statements.isEmpty() ? List.of() : List.of(current.copy(), draft.copy());
-    Set<Question> recorded = new LinkedHashSet<>();
-    boolean complete = !again || addAuditedRequests(evaluation.auditDays(), recorded);
+    List<PolicySet> policyCopies =
+        statements.isEmpty() ? List.of() : List.of(current.copy(), draft.copy());
+    Set<Question> auditedQuestions = new LinkedHashSet<>();
+    boolean complete =
+        !includesAuditLog || addAuditedRequests(evaluation.auditDays(), auditedQuestions);
     List<Outcome> outcomes = new ArrayList<>();
-    try (PolicyInquiry before = inquiry(current, clock.instant());
-        PolicyInquiry after = inquiry(draft, clock.instant())) {
-      Iterator<Outcome> tried =
-          evaluateOnCoordinator(evaluation.service(), sent, statements).iterator();
-      asked.forEach(
+    try (PolicyInquiry before = openInquiry(current, clock.instant());
+        PolicyInquiry after = openInquiry(draft, clock.instant())) {
+      Iterator<Outcome> statementOutcomes =
+          evaluateOnCoordinator(evaluation.service(), policyCopies, statements).iterator();
+      requestedQuestions.forEach(
           question ->
               outcomes.add(
-                  question.sql() == null ? outcome(question, before, after) : tried.next()));
-      recorded.stream()
+                  question.sql() == null
+                      ? outcome(question, before, after)
+                      : statementOutcomes.next()));
+      auditedQuestions.stream()
           .map(question -> outcome(question, before, after))
           .filter(Outcome::changed)
           .forEach(outcomes::add);
     }
     return new EvaluationResult(
-        outcomes, again ? new AuditSummary(recorded.size(), complete) : null);
+        outcomes, includesAuditLog ? new AuditSummary(auditedQuestions.size(), complete) : null);
   }
 
   /**
@@ -260,7 +267,7 @@ public final class InquiryResource {
         });
   }
 
-  private static PolicyInquiry inquiry(PolicySet policies, Instant time) {
+  private static PolicyInquiry openInquiry(PolicySet policies, Instant time) {
     try {
       return PolicyInquiry.of(policies, time);
     } catch (IllegalArgumentException e) {
@@ -278,7 +285,7 @@ public final class InquiryResource {
     return policies.ask(
         new UserIdentity(user, user, groupsOf(question), addressOf(question)),
         parseAction(question.access()),
-        object(question.resource()));
+        parseSecurableObject(question.resource()));
   }
 
   private static AccessAction parseAction(@Nullable String name) {
@@ -289,7 +296,7 @@ public final class InquiryResource {
             () -> PolicyAdminException.invalid("access: " + name + " is not an access type"));
   }
 
-  private static SecurableObject object(@Nullable Map<String, String> resource) {
+  private static SecurableObject parseSecurableObject(@Nullable Map<String, String> resource) {
     if (resource == null) {
       throw PolicyAdminException.invalid(
           "questions: each needs a user, and either sql or access and resource");
@@ -330,10 +337,10 @@ public final class InquiryResource {
         resource.put(kind, request.getParameter(kind));
       }
     }
-    SecurableObject object = object(resource);
+    SecurableObject object = parseSecurableObject(resource);
     PolicySet policies = store.history().policiesAt(service, instant);
     Map<Long, RangerPolicy> byId = byId(policies);
-    try (PolicyInquiry inquiry = inquiry(policies, instant)) {
+    try (PolicyInquiry inquiry = openInquiry(policies, instant)) {
       return inquiry.holders(parseAction(access), object, groups::groupsOf).stream()
           .map(holder -> new Right(holder, byId.get(holder.policyId())))
           .toList();
@@ -409,20 +416,21 @@ public final class InquiryResource {
     PolicySet policies = store.history().policiesAt(service, time);
     Map<Long, RangerPolicy> byId = byId(policies);
     List<Answer> answers = new ArrayList<>();
-    List<RangerPolicy> decided = new ArrayList<>();
-    try (PolicyInquiry inquiry = inquiry(policies, time)) {
+    List<RangerPolicy> relevantPolicies = new ArrayList<>();
+    try (PolicyInquiry inquiry = openInquiry(policies, time)) {
       for (Question question : questions(entry.get())) {
         answers.add(answer(question, inquiry));
         Set<String> names = groups.groupsOf(question.user());
         for (long each :
-            inquiry.findPoliciesNaming(question.user(), names, object(question.resource()))) {
-          if (byId.containsKey(each) && !decided.contains(byId.get(each))) {
-            decided.add(byId.get(each));
+            inquiry.findPoliciesNaming(
+                question.user(), names, parseSecurableObject(question.resource()))) {
+          if (byId.containsKey(each) && !relevantPolicies.contains(byId.get(each))) {
+            relevantPolicies.add(byId.get(each));
           }
         }
       }
     }
-    return new Explanation(entry.get(), answers, decided);
+    return new Explanation(entry.get(), answers, relevantPolicies);
   }
 
   /** Converts an audit record to the access checks that it stands for, one per column. */
@@ -430,9 +438,9 @@ public final class InquiryResource {
     Map<String, String> resource = resource(entry);
     List<Question> questions = new ArrayList<>();
     for (JsonNode column : entry.path("columns")) {
-      Map<String, String> one = new HashMap<>(resource);
-      one.put("column", column.asText());
-      questions.add(question(entry, one));
+      Map<String, String> columnResource = new HashMap<>(resource);
+      columnResource.put("column", column.asText());
+      questions.add(question(entry, columnResource));
     }
     return questions.isEmpty() ? List.of(question(entry, resource)) : questions;
   }

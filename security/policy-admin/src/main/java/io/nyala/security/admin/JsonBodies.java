@@ -119,11 +119,11 @@ final class JsonBodies implements MessageBodyReader<Object>, MessageBodyWriter<O
    * Returns a description of the problem. Jackson's own message would contain names of our classes.
    */
   private static String describeProblem(JsonProcessingException failure) {
-    if (!(failure instanceof JsonMappingException wrong)) {
+    if (!(failure instanceof JsonMappingException mappingError)) {
       return failure.getOriginalMessage();
     }
-    String place =
-        wrong.getPath().stream()
+    String fieldPath =
+        mappingError.getPath().stream()
             .map(
                 part ->
                     part.getFieldName() == null
@@ -131,9 +131,9 @@ final class JsonBodies implements MessageBodyReader<Object>, MessageBodyWriter<O
                         : "." + part.getFieldName())
             .collect(Collectors.joining())
             .replaceFirst("^\\.", "");
-    return wrong instanceof UnrecognizedPropertyException
-        ? "unknown field " + place
-        : (place.isEmpty() ? "it" : place) + " has a value of the wrong type";
+    return mappingError instanceof UnrecognizedPropertyException
+        ? "unknown field " + fieldPath
+        : (fieldPath.isEmpty() ? "it" : fieldPath) + " has a value of the wrong type";
   }
 
   @Override

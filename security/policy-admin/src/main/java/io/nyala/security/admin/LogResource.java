@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 @Produces(MediaType.APPLICATION_JSON)
 @Consumes(MediaType.APPLICATION_JSON)
 public final class LogResource {
-  private static final String LOG4J = "org.apache.logging.log4j.core.config.Configurator";
+  private static final String LOG4J_CONFIGURATOR_CLASS =
+      "org.apache.logging.log4j.core.config.Configurator";
   private static final Set<String> LEVELS =
       Set.of("OFF", "FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE", "ALL");
 
@@ -34,23 +35,25 @@ public final class LogResource {
 
   @POST
   @Path("/set-logger-level")
-  public String setLevel(LogLevelRequest wish, @Context HttpServletRequest request) {
-    String level = String.valueOf(wish.logLevel()).toUpperCase(Locale.ROOT);
-    caller.requireAdministrator(request, "log-level", wish.loggerName() + "/" + level);
-    if (wish.loggerName() == null || wish.loggerName().isBlank() || !LEVELS.contains(level)) {
+  public String setLevel(LogLevelRequest levelRequest, @Context HttpServletRequest request) {
+    String level = String.valueOf(levelRequest.logLevel()).toUpperCase(Locale.ROOT);
+    caller.requireAdministrator(request, "log-level", levelRequest.loggerName() + "/" + level);
+    if (levelRequest.loggerName() == null
+        || levelRequest.loggerName().isBlank()
+        || !LEVELS.contains(level)) {
       throw PolicyAdminException.invalid(
           "loggerName is missing, or logLevel is not one of " + LEVELS);
     }
     try {
       // Loaded by name, because log4j is a run-time dependency only.
-      Class.forName(LOG4J)
+      Class.forName(LOG4J_CONFIGURATOR_CLASS)
           .getMethod("setLevel", String.class, String.class)
-          .invoke(null, wish.loggerName(), level);
+          .invoke(null, levelRequest.loggerName(), level);
     } catch (ReflectiveOperationException e) {
       throw PolicyAdminException.unavailable(
           "The log level cannot be changed, because this process does not log with log4j: " + e);
     }
     // Jersey would send a plain string without quotes, but Ranger's client expects JSON.
-    return PolicyJson.write("Log level of " + wish.loggerName() + " is " + level);
+    return PolicyJson.write("Log level of " + levelRequest.loggerName() + " is " + level);
   }
 }

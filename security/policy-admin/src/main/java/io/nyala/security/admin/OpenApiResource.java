@@ -35,7 +35,7 @@ import org.glassfish.jersey.server.ResourceConfig;
 @Path("/service/openapi.json")
 @Produces(MediaType.APPLICATION_JSON)
 public final class OpenApiResource {
-  private static final List<Class<? extends Annotation>> METHODS =
+  private static final List<Class<? extends Annotation>> HTTP_METHODS =
       List.of(GET.class, POST.class, PUT.class, DELETE.class);
 
   /** Matches an optional part of a path, which OpenAPI cannot express. */
@@ -54,18 +54,18 @@ public final class OpenApiResource {
 
   @GET
   public Map<String, Object> describe() {
-    Map<String, Map<String, List<Method>>> served = new TreeMap<>();
+    Map<String, Map<String, List<Method>>> methodsByPathAndVerb = new TreeMap<>();
     for (Object resource : resources.getInstances()) {
       Path root = resource.getClass().getAnnotation(Path.class);
       if (root != null) {
         for (Method method : resource.getClass().getDeclaredMethods()) {
-          for (Class<? extends Annotation> verb : METHODS) {
+          for (Class<? extends Annotation> verb : HTTP_METHODS) {
             if (method.isAnnotationPresent(verb)) {
               String name = verb.getSimpleName().toLowerCase(Locale.ROOT);
               pathsOf(root.value(), method)
                   .forEach(
                       address ->
-                          served
+                          methodsByPathAndVerb
                               .computeIfAbsent(address, each -> new TreeMap<>())
                               .computeIfAbsent(name, each -> new ArrayList<>())
                               .add(method));
@@ -75,13 +75,13 @@ public final class OpenApiResource {
       }
     }
     Map<String, Map<String, Object>> paths = new TreeMap<>();
-    served.forEach(
+    methodsByPathAndVerb.forEach(
         (address, verbs) ->
             verbs.forEach(
                 (verb, methods) ->
                     paths
                         .computeIfAbsent(address, each -> new TreeMap<>())
-                        .put(verb, operation(verb, address, methods))));
+                        .put(verb, describeOperation(verb, address, methods))));
     Map<String, Object> api = new LinkedHashMap<>();
     api.put("openapi", "3.0.3");
     api.put("info", Map.of("title", "Nyala policy admin", "version", "v2"));
@@ -115,7 +115,8 @@ public final class OpenApiResource {
    * @param methods the Java methods that serve the operation; several if they accept different
    *     content types
    */
-  private static Map<String, Object> operation(String verb, String address, List<Method> methods) {
+  private static Map<String, Object> describeOperation(
+      String verb, String address, List<Method> methods) {
     Map<String, Object> operation = new LinkedHashMap<>();
     Method first = methods.get(0);
     operation.put("operationId", verb + address.replaceAll("\\W+", "_"));
@@ -162,9 +163,9 @@ public final class OpenApiResource {
     return found.values();
   }
 
-  private static Map<String, Object> parameter(String name, String where, Class<?> type) {
+  private static Map<String, Object> parameter(String name, String location, Class<?> type) {
     return Map.of(
-        "name", name, "in", where, "required", where.equals("path"), "schema", schema(type));
+        "name", name, "in", location, "required", location.equals("path"), "schema", schema(type));
   }
 
   /** Returns the accepted request bodies by media type. */
@@ -208,10 +209,11 @@ public final class OpenApiResource {
   }
 
   private static Map<String, Object> schema(Type type) {
-    if (type instanceof ParameterizedType many
-        && many.getRawType() instanceof Class<?> raw
+    if (type instanceof ParameterizedType parameterizedType
+        && parameterizedType.getRawType() instanceof Class<?> raw
         && Collection.class.isAssignableFrom(raw)) {
-      return Map.of("type", "array", "items", schema(many.getActualTypeArguments()[0]));
+      return Map.of(
+          "type", "array", "items", schema(parameterizedType.getActualTypeArguments()[0]));
     } else if (type == boolean.class) {
       return Map.of("type", "boolean");
     } else if (List.of(int.class, long.class, Integer.class, Long.class).contains(type)) {
@@ -219,8 +221,8 @@ public final class OpenApiResource {
     } else if (type == String.class) {
       return Map.of("type", "string");
     }
-    return type instanceof Class<?> named && named != Response.class
-        ? Map.of("type", "object", "title", named.getSimpleName())
+    return type instanceof Class<?> objectClass && objectClass != Response.class
+        ? Map.of("type", "object", "title", objectClass.getSimpleName())
         : Map.of("type", "object");
   }
 }

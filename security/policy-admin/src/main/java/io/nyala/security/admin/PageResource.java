@@ -33,16 +33,16 @@ public final class PageResource {
 
   @GET
   public Response page() throws IOException {
-    return file("index.html");
+    return serveFile("index.html");
   }
 
   @GET
   @Path("page/{name:[a-z]+\\.(?:css|js)}")
   public Response asset(@PathParam("name") String name) throws IOException {
-    return file(name);
+    return serveFile(name);
   }
 
-  private static Response file(String name) throws IOException {
+  private static Response serveFile(String name) throws IOException {
     try (InputStream in = PageResource.class.getResourceAsStream("page/" + name)) {
       if (in == null) {
         return Response.status(Response.Status.NOT_FOUND).build();

@@ -57,18 +57,18 @@ final class PendingEvaluations {
    */
   List<StatementEvaluation.Answer> ask(
       String service, List<PolicySet> policies, List<StatementEvaluation.Question> questions) {
-    StatementEvaluation trial =
+    StatementEvaluation evaluation =
         new StatementEvaluation(UUID.randomUUID().toString(), List.copyOf(policies), questions);
-    PendingEvaluation added = new PendingEvaluation(service, trial);
+    PendingEvaluation pending = new PendingEvaluation(service, evaluation);
     synchronized (this) {
       if (waiting.size() >= MAX_PENDING) {
         throw PolicyAdminException.unavailable(
             "Too many statements are being evaluated. Try again later");
       }
-      waiting.put(trial.id(), added);
+      waiting.put(evaluation.id(), pending);
     }
     try {
-      return added.answers.get(answerTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      return pending.answers.get(answerTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       throw PolicyAdminException.unavailable(
           "No coordinator answered. Statements can only be evaluated by a coordinator of"
@@ -82,7 +82,7 @@ final class PendingEvaluations {
       throw PolicyAdminException.unavailable("The policy admin is stopping");
     } finally {
       synchronized (this) {
-        waiting.remove(trial.id());
+        waiting.remove(evaluation.id());
       }
     }
   }
@@ -114,18 +114,18 @@ final class PendingEvaluations {
    *     missing
    */
   void answer(String id, List<StatementEvaluation.Answer> answers) {
-    PendingEvaluation asked;
+    PendingEvaluation pending;
     synchronized (this) {
-      asked = waiting.get(id);
+      pending = waiting.get(id);
     }
-    if (asked == null) {
+    if (pending == null) {
       throw PolicyAdminException.notFound("Question " + id);
     }
     if (answers.size()
-        != asked.evaluation.policies().size() * asked.evaluation.questions().size()) {
+        != pending.evaluation.policies().size() * pending.evaluation.questions().size()) {
       throw PolicyAdminException.invalid(
           "Answers are missing: send one for each statement and set of policies");
     }
-    asked.answers.complete(answers);
+    pending.answers.complete(answers);
   }
 }

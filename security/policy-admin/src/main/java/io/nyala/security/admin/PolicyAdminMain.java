@@ -54,8 +54,8 @@ public final class PolicyAdminMain {
   }
 
   private static void announce(String host, int port) throws IOException {
-    String reachable = host.equals("0.0.0.0") ? "localhost" : host;
-    new ReadyFile("policy-admin", Map.of("http", "http://" + reachable + ":" + port))
+    String clientHost = host.equals("0.0.0.0") ? "localhost" : host;
+    new ReadyFile("policy-admin", Map.of("http", "http://" + clientHost + ":" + port))
         .announce(System.out);
   }
 

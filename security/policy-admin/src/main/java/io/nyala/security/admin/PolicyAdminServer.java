@@ -104,7 +104,7 @@ public final class PolicyAdminServer implements AutoCloseable {
    */
   public static PolicyAdminServer start(SiteConfiguration configuration) throws IOException {
     Set<String> engines = engines(configuration);
-    Server server = new Server(threads());
+    Server server = new Server(createThreadPool());
     ServerConnector connector = AdminConnector.of(server, configuration);
     Optional<BasicScheme> passwords = passwordScheme(configuration);
     KerberosLogin login =
@@ -116,10 +116,12 @@ public final class PolicyAdminServer implements AutoCloseable {
     PolicyStore store = new PolicyStore(database, InstantSource.system());
     Set<String> administrators = parseNames(configuration.get(PolicyAdminKeys.ADMINISTRATORS));
     Set<String> downloaders = downloaders(configuration, engines);
-    Set<String> people = new LinkedHashSet<>(administrators);
-    people.removeAll(downloaders);
+    Set<String> humanAdministrators = new LinkedHashSet<>(administrators);
+    humanAdministrators.removeAll(downloaders);
     InitialPolicies.createIfAbsent(
-        store, configuration.get(SecurityKeys.POLICY_SERVICE), people.stream().sorted().toList());
+        store,
+        configuration.get(SecurityKeys.POLICY_SERVICE),
+        humanAdministrators.stream().sorted().toList());
     CallerAuthorization caller =
         new CallerAuthorization(
             administrators, downloaders, engines, audit.log(), InstantSource.system());
@@ -131,22 +133,24 @@ public final class PolicyAdminServer implements AutoCloseable {
             passwords,
             AdminConnector.isSecure(configuration),
             new LoginAudit(audit.log(), InstantSource.system()));
-    SizeLimitHandler limited = new SizeLimitHandler(MAX_BODY_BYTES, -1);
-    limited.setHandler(application(store, caller, groups(configuration), audit.archive(), filter));
-    server.setHandler(limited);
+    SizeLimitHandler sizeLimitHandler = new SizeLimitHandler(MAX_BODY_BYTES, -1);
+    sizeLimitHandler.setHandler(
+        createApplication(
+            store, caller, createGroupProvider(configuration), audit.archive(), filter));
+    server.setHandler(sizeLimitHandler);
     PolicyAdminServer running = new PolicyAdminServer(server, connector, database, audit, login);
     running.listen();
     return running;
   }
 
-  private static QueuedThreadPool threads() {
+  private static QueuedThreadPool createThreadPool() {
     QueuedThreadPool threads = new QueuedThreadPool(32, 4);
     threads.setName("policy-admin");
     threads.setDaemon(false);
     return threads;
   }
 
-  private static ServletContextHandler application(
+  private static ServletContextHandler createApplication(
       PolicyStore store,
       CallerAuthorization caller,
       GroupProvider groups,
@@ -211,7 +215,7 @@ public final class PolicyAdminServer implements AutoCloseable {
     return Optional.of(new BasicScheme(LdapDirectory.of(configuration)));
   }
 
-  private static GroupProvider groups(SiteConfiguration configuration) {
+  private static GroupProvider createGroupProvider(SiteConfiguration configuration) {
     return configuration.get(SecurityKeys.GROUP_PROVIDER).equals("static")
         ? StaticGroups.parse(configuration.get(SecurityKeys.GROUP_STATIC_MAPPING))
         : new HadoopGroups(new org.apache.hadoop.conf.Configuration());

@@ -31,9 +31,9 @@ final class PolicyDatabase {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     String url = configuration.get(PolicyAdminKeys.JDBC_URL);
     String user = configuration.get(PolicyAdminKeys.JDBC_USER);
-    String password = password(configuration);
+    String password = readPassword(configuration);
     if (url.startsWith("jdbc:postgresql:")) {
-      return JdbcConnectionPool.create(postgres(url, user, password));
+      return JdbcConnectionPool.create(createPostgresDataSource(url, user, password));
     }
     if (!url.isEmpty() && !url.startsWith("jdbc:h2:")) {
       throw new NyalaException(
@@ -51,13 +51,14 @@ final class PolicyDatabase {
         password);
   }
 
-  private static String password(SiteConfiguration configuration) throws IOException {
+  private static String readPassword(SiteConfiguration configuration) throws IOException {
     String file = configuration.get(PolicyAdminKeys.JDBC_PASSWORD_FILE);
     return file.isEmpty() ? "" : Files.readAllLines(Path.of(file)).stream().findFirst().orElse("");
   }
 
   /** Creates the data source by class name, because the driver is a run-time dependency only. */
-  private static ConnectionPoolDataSource postgres(String url, String user, String password) {
+  private static ConnectionPoolDataSource createPostgresDataSource(
+      String url, String user, String password) {
     try {
       Class<?> type = Class.forName(POSTGRES_DATA_SOURCE_CLASS);
       Object source = type.getDeclaredConstructor().newInstance();

@@ -89,21 +89,21 @@ public final class PolicyResource {
   @DELETE
   public void delete(
       @QueryParam("servicename") @Nullable String service,
-      @QueryParam("serviceName") @Nullable String sameService,
+      @QueryParam("serviceName") @Nullable String camelCaseService,
       @QueryParam("policyname") @Nullable String name,
       @QueryParam("zoneName") @Nullable String zone,
       @Context HttpServletRequest request) {
     // RangerClient spells the parameter either "servicename" or "serviceName".
-    String owner = service == null ? sameService : service;
+    String serviceName = service == null ? camelCaseService : service;
     editors.delete(
         request,
-        "policy/" + owner + "/" + name,
+        "policy/" + serviceName + "/" + name,
         () -> {
-          if (owner == null || name == null) {
+          if (serviceName == null || name == null) {
             throw PolicyAdminException.invalid(
                 "The parameters servicename and policyname are required");
           }
-          return store.policies().byName(owner, zone, name);
+          return store.policies().byName(serviceName, zone, name);
         });
   }
 

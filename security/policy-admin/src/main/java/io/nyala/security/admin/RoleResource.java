@@ -68,9 +68,9 @@ public final class RoleResource {
   @Path("/user/{user}")
   public List<String> ofUser(
       @PathParam("user") String user,
-      @QueryParam("execUser") @Nullable String asking,
+      @QueryParam("execUser") @Nullable String execUser,
       @Context HttpServletRequest request) {
-    caller.requireGrantor(request, asking, "role-list", "user/" + user, user::equals);
+    caller.requireGrantor(request, execUser, "role-list", "user/" + user, user::equals);
     return store.roles().all().stream()
         .filter(role -> role.getUsers().stream().anyMatch(m -> user.equals(m.getName())))
         .map(RangerRole::getName)
@@ -103,7 +103,7 @@ public final class RoleResource {
       @QueryParam("execUser") @Nullable String user,
       @Context HttpServletRequest request) {
     caller.requireGrantor(
-        request, user, "role-read", "role/" + name, asking -> grants.mayGrant(asking, name));
+        request, user, "role-read", "role/" + name, execUser -> grants.mayGrant(execUser, name));
     return store.roles().byName(name);
   }
 
@@ -126,9 +126,10 @@ public final class RoleResource {
       @Nullable Members members,
       @QueryParam("users") List<String> users,
       @QueryParam("groups") List<String> groups,
-      @QueryParam("isAdmin") boolean option,
+      @QueryParam("isAdmin") boolean adminOption,
       @Context HttpServletRequest request) {
-    return change(id, request, grants::grant, members(members, users, groups, option));
+    return changeMembers(
+        id, request, grants::grant, buildMemberChange(members, users, groups, adminOption));
   }
 
   @PUT
@@ -139,7 +140,8 @@ public final class RoleResource {
       @QueryParam("users") List<String> users,
       @QueryParam("groups") List<String> groups,
       @Context HttpServletRequest request) {
-    return change(id, request, grants::revoke, members(members, users, groups, false));
+    return changeMembers(
+        id, request, grants::revoke, buildMemberChange(members, users, groups, false));
   }
 
   @PUT
@@ -150,12 +152,13 @@ public final class RoleResource {
       @QueryParam("users") List<String> users,
       @QueryParam("groups") List<String> groups,
       @Context HttpServletRequest request) {
-    return change(id, request, grants::revoke, members(members, users, groups, true));
+    return changeMembers(
+        id, request, grants::revoke, buildMemberChange(members, users, groups, true));
   }
 
   /** Reads the members from the query or from the body, because clients use both. */
-  private static GrantRevokeRoleRequest members(
-      @Nullable Members members, List<String> users, List<String> groups, boolean option) {
+  private static GrantRevokeRoleRequest buildMemberChange(
+      @Nullable Members members, List<String> users, List<String> groups, boolean adminOption) {
     GrantRevokeRoleRequest change = new GrantRevokeRoleRequest();
     change.setUsers(new HashSet<>(users));
     change.setGroups(new HashSet<>(groups));
@@ -165,19 +168,19 @@ public final class RoleResource {
     if (members != null && members.groups() != null) {
       change.getGroups().addAll(members.groups());
     }
-    change.setGrantOption(option);
+    change.setGrantOption(adminOption);
     return change;
   }
 
-  private RangerRole change(
+  private RangerRole changeMembers(
       long id,
       HttpServletRequest request,
-      BiConsumer<GrantRevokeRoleRequest, String> how,
+      BiConsumer<GrantRevokeRoleRequest, String> operation,
       GrantRevokeRoleRequest change) {
     String user = caller.requireAdministrator(request, "role-update", "role/" + id);
     change.setTargetRoles(new HashSet<>(Set.of(store.roles().byId(id).getName())));
     RoleGrants.requireComplete(change);
-    how.accept(change, user);
+    operation.accept(change, user);
     return store.roles().byId(id);
   }
 
@@ -193,9 +196,9 @@ public final class RoleResource {
   @Path("/revoke/{service}")
   public Map<String, Object> revoke(
       GrantRevokeRoleRequest change, @Context HttpServletRequest request) {
-    BiPredicate<String, String> right =
+    BiPredicate<String, String> isPermitted =
         (user, role) -> grants.mayRevoke(user, role, Boolean.TRUE.equals(change.getGrantOption()));
-    grants.revoke(change, requireGrantor(change, "role-revoke", request, right));
+    grants.revoke(change, requireGrantor(change, "role-revoke", request, isPermitted));
     return GrantResource.SUCCESS_BODY;
   }
 
@@ -203,14 +206,15 @@ public final class RoleResource {
       GrantRevokeRoleRequest change,
       String action,
       HttpServletRequest request,
-      BiPredicate<String, String> right) {
+      BiPredicate<String, String> isPermitted) {
     RoleGrants.requireComplete(change);
     return caller.requireGrantor(
         request,
         change.getGrantor(),
         action,
         "role/" + String.join(",", change.getTargetRoles()),
-        grantor -> change.getTargetRoles().stream().allMatch(role -> right.test(grantor, role)));
+        grantor ->
+            change.getTargetRoles().stream().allMatch(role -> isPermitted.test(grantor, role)));
   }
 
   @DELETE
@@ -226,7 +230,7 @@ public final class RoleResource {
       @QueryParam("execUser") @Nullable String user,
       @Context HttpServletRequest request) {
     String author =
-        caller.requireGrantor(request, user, "role-delete", "role/" + name, asking -> false);
+        caller.requireGrantor(request, user, "role-delete", "role/" + name, execUser -> false);
     store.roles().delete(store.roles().byName(name).getId(), author);
   }
 }

@@ -32,10 +32,10 @@ record Search(SearchFilter filter, int startIndex, int pageSize) {
         intParameter(request, SearchFilter.PAGE_SIZE, Integer.MAX_VALUE));
   }
 
-  private static int intParameter(HttpServletRequest request, String name, int otherwise) {
+  private static int intParameter(HttpServletRequest request, String name, int defaultValue) {
     String text = request.getParameter(name);
     if (text == null || text.isBlank()) {
-      return otherwise;
+      return defaultValue;
     }
     try {
       return Math.max(0, Integer.parseInt(text.trim()));

@@ -36,7 +36,7 @@ final class UserStore {
   private final PolicyStore store;
   private final GroupProvider groups;
   private final InstantSource clock;
-  private final Map<String, RangerUserStore> stores = new ConcurrentHashMap<>();
+  private final Map<String, RangerUserStore> cacheByService = new ConcurrentHashMap<>();
 
   UserStore(PolicyStore store, GroupProvider groups, InstantSource clock) {
     this.store = store;
@@ -51,13 +51,13 @@ final class UserStore {
    */
   RangerUserStore of(String service) {
     Instant now = clock.instant();
-    RangerUserStore known = stores.get(service);
-    if (known == null
-        || known.getUserStoreUpdateTime().toInstant().plus(CACHE_LIFETIME).isBefore(now)) {
-      known = lookUpUsers(service, now);
-      stores.put(service, known);
+    RangerUserStore userStore = cacheByService.get(service);
+    if (userStore == null
+        || userStore.getUserStoreUpdateTime().toInstant().plus(CACHE_LIFETIME).isBefore(now)) {
+      userStore = lookUpUsers(service, now);
+      cacheByService.put(service, userStore);
     }
-    return known;
+    return userStore;
   }
 
   private RangerUserStore lookUpUsers(String service, Instant now) {

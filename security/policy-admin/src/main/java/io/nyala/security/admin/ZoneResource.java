@@ -70,7 +70,7 @@ public final class ZoneResource {
             service ->
                 zone.getServices().containsKey(service.getName())
                     || zone.getTagServices().contains(service.getName()))
-        .map(DirectoryResource::header)
+        .map(DirectoryResource::toHeader)
         .toList();
   }
 

@@ -80,13 +80,13 @@ public final class CallerAuthorization {
    * Checks that the caller is an administrator or may read a part of the policies. Returns the
    * caller's name.
    *
-   * @param delegated called for users who are not administrators; returns whether they may read
+   * @param isDelegate called for users who are not administrators; returns whether they may read
    */
-  String requireReader(HttpServletRequest request, Predicate<String> delegated) {
+  String requireReader(HttpServletRequest request, Predicate<String> isDelegate) {
     String user = user(request);
-    String right = reasonForAllowing(user, delegated, REASON_DELEGATED);
-    record(request, user, READ, request.getRequestURI(), right);
-    if (right.isEmpty()) {
+    String allowReason = reasonForAllowing(user, isDelegate, REASON_DELEGATED);
+    record(request, user, READ, request.getRequestURI(), allowReason);
+    if (allowReason.isEmpty()) {
       throw PolicyAdminException.forbidden("User " + user + " may not read policies");
     }
     return user;
@@ -96,11 +96,12 @@ public final class CallerAuthorization {
    * Returns the reason why a user is allowed, as the audit record states it; empty if the user is
    * not allowed.
    */
-  private String reasonForAllowing(String user, Predicate<String> delegated, String otherwise) {
+  private String reasonForAllowing(
+      String user, Predicate<String> isDelegate, String delegatedReason) {
     if (administrators.contains(user)) {
       return REASON_ADMINISTRATOR;
     }
-    return delegated.test(user) ? otherwise : "";
+    return isDelegate.test(user) ? delegatedReason : "";
   }
 
   /**
@@ -118,18 +119,18 @@ public final class CallerAuthorization {
   /**
    * Checks that the caller is an administrator or may make this change. Returns the caller's name.
    *
-   * @param delegated called for users who are not administrators; returns whether they may make the
-   *     change
+   * @param isDelegate called for users who are not administrators; returns whether they may make
+   *     the change
    */
   String requireEditor(
       HttpServletRequest request,
       String action,
       @Nullable String resource,
-      Predicate<String> delegated) {
+      Predicate<String> isDelegate) {
     String user = user(request);
-    String right = reasonForAllowing(user, delegated, REASON_DELEGATED);
-    record(request, user, action, resource == null ? "" : resource, right);
-    if (right.isEmpty()) {
+    String allowReason = reasonForAllowing(user, isDelegate, REASON_DELEGATED);
+    record(request, user, action, resource == null ? "" : resource, allowReason);
+    if (allowReason.isEmpty()) {
       throw PolicyAdminException.forbidden("User " + user + " may not change policies");
     }
     return user;
@@ -140,26 +141,29 @@ public final class CallerAuthorization {
    * caller is a query engine, this is the user on whose behalf it acts. Otherwise it is the caller,
    * who must be an administrator. The change is audited before it happens.
    *
-   * @param named the grantor that the request specifies; ignored unless the caller is a query
-   *     engine
-   * @param delegated called for users who are not administrators; returns whether they may make the
-   *     change
+   * @param requestedGrantor the grantor that the request specifies; ignored unless the caller is a
+   *     query engine
+   * @param isDelegate called for users who are not administrators; returns whether they may make
+   *     the change
    */
   public String requireGrantor(
       HttpServletRequest request,
-      @Nullable String named,
+      @Nullable String requestedGrantor,
       String action,
       String resource,
-      Predicate<String> delegated) {
+      Predicate<String> isDelegate) {
     String caller = user(request);
     String principal = String.valueOf(request.getAttribute(SpnegoFilter.PRINCIPAL));
-    boolean engine = isEngine(request) && named != null && !named.isEmpty();
-    String user = engine ? named : caller;
-    String right =
-        reasonForAllowing(user, asking -> engine && delegated.test(asking), REASON_GRANT_OPTION);
-    boolean allowed = !right.isEmpty();
-    record(request, user, action, resource, right);
-    if (!allowed && !user.equals(named) && named != null && !named.isEmpty()) {
+    boolean engine = isEngine(request) && requestedGrantor != null && !requestedGrantor.isEmpty();
+    String user = engine ? requestedGrantor : caller;
+    String allowReason =
+        reasonForAllowing(user, grantor -> engine && isDelegate.test(grantor), REASON_GRANT_OPTION);
+    boolean allowed = !allowReason.isEmpty();
+    record(request, user, action, resource, allowReason);
+    if (!allowed
+        && !user.equals(requestedGrantor)
+        && requestedGrantor != null
+        && !requestedGrantor.isEmpty()) {
       throw PolicyAdminException.forbidden(
           principal
               + " is not allowed to change privileges and roles on behalf of users. Add it to "
@@ -220,28 +224,29 @@ public final class CallerAuthorization {
   /**
    * Writes an audit record.
    *
-   * @param right the reason why the request is allowed; empty if it is refused
+   * @param allowReason the reason why the request is allowed; empty if it is refused
    */
   private void record(
-      HttpServletRequest request, String user, String action, String resource, String right) {
-    if (!right.isEmpty()) {
-      audit.record(entry(request, user, action, resource, right, 1));
+      HttpServletRequest request, String user, String action, String resource, String allowReason) {
+    if (!allowReason.isEmpty()) {
+      audit.record(createAuditRecord(request, user, action, resource, allowReason, 1));
       return;
     }
     long count = refusals.count(user);
     String shortened =
         resource.substring(0, Math.min(resource.length(), MAX_REFUSED_RESOURCE_LENGTH));
-    if (count > 0 && !audit.offer(entry(request, user, action, shortened, right, count))) {
+    if (count > 0
+        && !audit.offer(createAuditRecord(request, user, action, shortened, allowReason, count))) {
       refusals.returnUnrecorded(user, count);
     }
   }
 
-  private AuditRecord entry(
+  private AuditRecord createAuditRecord(
       HttpServletRequest request,
       String user,
       String action,
       String resource,
-      String right,
+      String allowReason,
       long count) {
     return new AuditRecord(
         clock.millis(),
@@ -255,11 +260,11 @@ public final class CallerAuthorization {
         resource,
         AUDIT_RESOURCE_TYPE,
         List.of(),
-        !right.isEmpty(),
+        !allowReason.isEmpty(),
         -1,
         -1,
         -1,
-        right.isEmpty() ? REASON_NOT_ADMINISTRATOR : right,
+        allowReason.isEmpty() ? REASON_NOT_ADMINISTRATOR : allowReason,
         "",
         List.of(),
         "",

@@ -72,24 +72,24 @@ final class DelegatedAdministration {
   /**
    * Creates an instance from the current policies of a service.
    *
-   * @param counting selects the policies to consider: those of one security zone, or those outside
-   *     all zones
+   * @param isRelevant selects the policies to consider: those of one security zone, or those
+   *     outside all zones
    */
   static DelegatedAdministration of(
-      PolicyStore store, String service, Predicate<RangerPolicy> counting) {
-    List<RangerPolicy> ofTags =
+      PolicyStore store, String service, Predicate<RangerPolicy> isRelevant) {
+    List<RangerPolicy> tagPolicies =
         store.services().all().stream()
             .filter(each -> each.getName().equals(service))
             .map(RangerService::getTagService)
             .filter(name -> name != null && !name.isBlank())
             .flatMap(name -> store.policies().ofService(name).stream())
             .toList();
-    ofTags.forEach(PolicyJson::fillAbsentLists);
+    tagPolicies.forEach(PolicyJson::fillAbsentLists);
     return new DelegatedAdministration(
         store.definitions().byName("hive"),
-        store.policies().ofService(service).stream().filter(counting).toList(),
-        ofTags,
-        ofTags.isEmpty()
+        store.policies().ofService(service).stream().filter(isRelevant).toList(),
+        tagPolicies,
+        tagPolicies.isEmpty()
             ? new ServiceTags()
             : RangerServiceTags.toServiceTags(store.tags().ofService(service)),
         store.roles().all());
@@ -147,31 +147,31 @@ final class DelegatedAdministration {
       return false;
     }
     Grantor grantor = new Grantor(user, groups, rolesOf(user, groups));
-    Map<String, Object> named = new HashMap<>(resource);
-    named.values().removeIf("*"::equals);
-    boolean leaf = named.containsKey("column") || named.containsKey("udf");
+    Map<String, Object> resourceNames = new HashMap<>(resource);
+    resourceNames.values().removeIf("*"::equals);
+    boolean isLeaf = resourceNames.containsKey("column") || resourceNames.containsKey("udf");
     // Wildcard policies do not apply to the system database, which contains the audit tables. Only
     // policies that list it explicitly can delegate the right to grant on it.
-    boolean system = SystemDatabase.is(String.valueOf(resource.get("database")));
-    Set<String> missing = new HashSet<>(accesses);
+    boolean isSystemDatabase = SystemDatabase.is(String.valueOf(resource.get("database")));
+    Set<String> undelegatedAccesses = new HashSet<>(accesses);
     for (RangerPolicy policy : policies) {
       PolicyJson.fillAbsentLists(policy);
       if (!Boolean.TRUE.equals(policy.getIsEnabled())) {
         continue;
       }
-      Set<MatchType> matches = matches(policy, named);
+      Set<MatchType> matches = matches(policy, resourceNames);
       if (!matches.isEmpty() && withholds(policy, grantor, accesses)) {
         return false;
       }
-      if (system && !SystemDatabasePolicies.isNamedBy(policy)) {
+      if (isSystemDatabase && !SystemDatabasePolicies.isNamedBy(policy)) {
         continue;
       }
       if (matches.contains(MatchType.SELF_AND_ALL_DESCENDANTS)
-          || (leaf && matches.contains(MatchType.SELF))) {
-        removeDelegatedAccesses(missing, policy, grantor);
+          || (isLeaf && matches.contains(MatchType.SELF))) {
+        removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
       }
     }
-    return missing.isEmpty() && !tagsWithhold(resource, grantor, accesses);
+    return undelegatedAccesses.isEmpty() && !tagsWithhold(resource, grantor, accesses);
   }
 
   /**
@@ -183,13 +183,13 @@ final class DelegatedAdministration {
    *     for access policies.
    */
   boolean isHiddenByOthers(Map<String, String> resource, int policyType, String user) {
-    Map<String, Object> named = new HashMap<>(resource);
-    named.values().removeIf("*"::equals);
+    Map<String, Object> resourceNames = new HashMap<>(resource);
+    resourceNames.values().removeIf("*"::equals);
     return policyType != RangerPolicy.POLICY_TYPE_ACCESS
         && policies.stream()
             .filter(policy -> policy.getPolicyType() == policyType)
             .filter(policy -> !user.equals(policy.getUpdatedBy()))
-            .anyMatch(policy -> !matches(policy, named).isEmpty());
+            .anyMatch(policy -> !matches(policy, resourceNames).isEmpty());
   }
 
   private boolean tagsWithhold(
@@ -197,12 +197,12 @@ final class DelegatedAdministration {
     if (tagPolicies.isEmpty()) {
       return false;
     }
-    Map<String, String> named = new HashMap<>(resource);
-    named.values().removeIf("*"::equals);
-    Set<String> around = TagMatch.ofRelatedResources(named, tags);
+    Map<String, String> resourceNames = new HashMap<>(resource);
+    resourceNames.values().removeIf("*"::equals);
+    Set<String> relatedTags = TagMatch.ofRelatedResources(resourceNames, tags);
     return tagPolicies.stream()
         .filter(policy -> Boolean.TRUE.equals(policy.getIsEnabled()))
-        .filter(policy -> TagMatch.appliesToAny(policy, around))
+        .filter(policy -> TagMatch.appliesToAny(policy, relatedTags))
         .anyMatch(policy -> withholds(policy, grantor, accesses));
   }
 
@@ -225,9 +225,9 @@ final class DelegatedAdministration {
         || policy.getAllowExceptions().stream().anyMatch(grantor::mayBeNamedBy)) {
       return true;
     }
-    Set<String> missing = new HashSet<>(accesses);
-    removeDelegatedAccesses(missing, policy, grantor);
-    return Boolean.TRUE.equals(policy.getIsDenyAllElse()) && !missing.isEmpty();
+    Set<String> undelegatedAccesses = new HashSet<>(accesses);
+    removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
+    return Boolean.TRUE.equals(policy.getIsDenyAllElse()) && !undelegatedAccesses.isEmpty();
   }
 
   /**
@@ -235,10 +235,10 @@ final class DelegatedAdministration {
    * without conditions decides.
    */
   private static <T extends RangerPolicyItem> boolean hidesData(
-      List<T> items, Grantor grantor, Predicate<T> hiding) {
+      List<T> items, Grantor grantor, Predicate<T> isRestricting) {
     for (T item : items) {
       if (grantor.mayBeNamedBy(item)) {
-        if (hiding.test(item)) {
+        if (isRestricting.test(item)) {
           return true;
         }
         if (grantor.isNamedBy(item) && isEmpty(item.getConditions())) {
@@ -250,22 +250,22 @@ final class DelegatedAdministration {
   }
 
   private static void removeDelegatedAccesses(
-      Set<String> missing, RangerPolicy policy, Grantor grantor) {
+      Set<String> undelegatedAccesses, RangerPolicy policy, Grantor grantor) {
     if (isAlwaysInForce(policy)) {
       policy.getPolicyItems().stream()
           .filter(item -> Boolean.TRUE.equals(item.getDelegateAdmin()))
           .filter(item -> isEmpty(item.getConditions()))
           .filter(grantor::isNamedBy)
           .flatMap(item -> item.getAccesses().stream())
-          .forEach(access -> removeAccess(missing, withoutComponent(access.getType())));
+          .forEach(access -> removeAccess(undelegatedAccesses, withoutComponent(access.getType())));
     }
   }
 
-  private static void removeAccess(Set<String> missing, String type) {
+  private static void removeAccess(Set<String> undelegatedAccesses, String type) {
     if (type.equals("all")) {
-      missing.clear();
+      undelegatedAccesses.clear();
     } else {
-      missing.remove(type);
+      undelegatedAccesses.remove(type);
     }
   }
 
@@ -287,26 +287,27 @@ final class DelegatedAdministration {
    * Returns how a resource relates to each of the resources of a policy. Unrelated resources are
    * left out.
    */
-  private Set<MatchType> matches(RangerPolicy policy, Map<String, Object> named) {
+  private Set<MatchType> matches(RangerPolicy policy, Map<String, Object> resourceNames) {
     Set<MatchType> matches = EnumSet.noneOf(MatchType.class);
     for (RangerDefaultPolicyResourceMatcher matcher :
         matchers.computeIfAbsent(policy, this::createMatchers)) {
-      matches.add(matcher.getMatchType(new RangerAccessResourceImpl(named), new HashMap<>()));
+      matches.add(
+          matcher.getMatchType(new RangerAccessResourceImpl(resourceNames), new HashMap<>()));
     }
     matches.remove(MatchType.NONE);
     return matches;
   }
 
   private List<RangerDefaultPolicyResourceMatcher> createMatchers(RangerPolicy policy) {
-    List<RangerDefaultPolicyResourceMatcher> made = new ArrayList<>();
+    List<RangerDefaultPolicyResourceMatcher> createdMatchers = new ArrayList<>();
     for (Map<String, RangerPolicyResource> resources : PolicyJson.resources(policy)) {
       RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
       matcher.setServiceDef(serviceDef);
       matcher.setPolicyResources(resources, policy.getPolicyType());
       matcher.init();
-      made.add(matcher);
+      createdMatchers.add(matcher);
     }
-    return made;
+    return createdMatchers;
   }
 
   private Set<String> rolesOf(String user, Set<String> groups) {
@@ -318,18 +319,18 @@ final class DelegatedAdministration {
    * these roles.
    */
   static Set<String> rolesOf(String user, Set<String> groups, List<RangerRole> roles) {
-    Set<String> held = new HashSet<>();
-    boolean more = true;
-    while (more) {
-      more = false;
+    Set<String> memberRoles = new HashSet<>();
+    boolean rolesAdded = true;
+    while (rolesAdded) {
+      rolesAdded = false;
       for (RangerRole role : roles) {
         boolean member =
             role.getUsers().stream().anyMatch(each -> user.equals(each.getName()))
                 || role.getGroups().stream().anyMatch(each -> groups.contains(each.getName()))
-                || role.getRoles().stream().anyMatch(each -> held.contains(each.getName()));
-        more |= member && held.add(role.getName());
+                || role.getRoles().stream().anyMatch(each -> memberRoles.contains(each.getName()));
+        rolesAdded |= member && memberRoles.add(role.getName());
       }
     }
-    return held;
+    return memberRoles;
   }
 }

@@ -67,7 +67,8 @@ public final class PolicyEditors {
     caller.requireReader(
         request,
         user ->
-            store.services().all().stream().anyMatch(each -> editor.hasAnyRight(each.getName())));
+            store.services().parentIsWildcard().stream()
+                .anyMatch(each -> editor.hasAnyRight(each.getName())));
     return policies.get().stream().filter(editor::mayRead).toList();
   }
 
@@ -84,13 +85,13 @@ public final class PolicyEditors {
   private RangerPolicy require(
       HttpServletRequest request,
       Supplier<RangerPolicy> policy,
-      BiPredicate<Editor, RangerPolicy> right) {
+      BiPredicate<Editor, RangerPolicy> isPermitted) {
     if (caller.isAdministrator(request)) {
       return policy.get();
     }
     try {
       RangerPolicy found = policy.get();
-      if (right.test(new Editor(CallerAuthorization.user(request)), found)) {
+      if (isPermitted.test(new Editor(CallerAuthorization.user(request)), found)) {
         return found;
       }
     } catch (PolicyAdminException e) {
@@ -116,16 +117,17 @@ public final class PolicyEditors {
     return store.policies().update(policy, old.getId(), user);
   }
 
-  public void delete(HttpServletRequest request, String what, Supplier<RangerPolicy> current) {
+  public void delete(
+      HttpServletRequest request, String auditResource, Supplier<RangerPolicy> current) {
     if (caller.isAdministrator(request)) {
-      String user = caller.requireAdministrator(request, "policy-delete", what);
+      String user = caller.requireAdministrator(request, "policy-delete", auditResource);
       store.policies().delete(current.get().getId(), user);
       return;
     }
     RangerPolicy old = require(request, current, Editor::mayReplace);
     String user =
         caller.requireEditor(
-            request, "policy-delete", what, name -> new Editor(name).mayReplace(old));
+            request, "policy-delete", auditResource, name -> new Editor(name).mayReplace(old));
     store.policies().delete(old.getId(), user);
   }
 
@@ -151,8 +153,9 @@ public final class PolicyEditors {
     Editor(String user) {
       this.user = user;
       this.userGroups = groups.groupsOf(user);
-      Set<String> roles = DelegatedAdministration.rolesOf(user, userGroups, store.roles().all());
-      this.zones = new ZoneRights(store.zones().all(), user, userGroups, roles);
+      Set<String> roles =
+          DelegatedAdministration.rolesOf(user, userGroups, store.roles().parentIsWildcard());
+      this.zones = new ZoneRights(store.zones().parentIsWildcard(), user, userGroups, roles);
     }
 
     boolean hasAnyRight(String service) {
@@ -181,7 +184,7 @@ public final class PolicyEditors {
 
     /** Returns whether the user may edit the policy as a delegated administrator. */
     private boolean mayEditByDelegation(RangerPolicy policy) {
-      boolean plain =
+      boolean isOrdinaryPolicy =
           policy.getService() != null
               && (policy.getPolicyPriority() == null
                   || policy.getPolicyPriority() == RangerPolicy.POLICY_PRIORITY_NORMAL)
@@ -190,11 +193,11 @@ public final class PolicyEditors {
               && !policy.getResources().isEmpty()
               && (policy.getAdditionalResources() == null
                   || policy.getAdditionalResources().isEmpty());
-      if (!plain) {
+      if (!isOrdinaryPolicy) {
         return false;
       }
       Set<String> accesses = accesses(policy);
-      List<Map<String, String>> resources = resources(policy.getResources());
+      List<Map<String, String>> resources = expandResources(policy.getResources());
       if (accesses.isEmpty() || resources.isEmpty()) {
         return false;
       }
@@ -206,10 +209,10 @@ public final class PolicyEditors {
                   isSingleSubtree(each)
                       && delegated.mayGrant(
                           readsTable ? tableOf(each) : each, accesses, user, userGroups)
-                      && !delegated.isHiddenByOthers(each, type(policy), user));
+                      && !delegated.isHiddenByOthers(each, policyTypeOf(policy), user));
     }
 
-    private static int type(RangerPolicy policy) {
+    private static int policyTypeOf(RangerPolicy policy) {
       return policy.getPolicyType() == null
           ? RangerPolicy.POLICY_TYPE_ACCESS
           : policy.getPolicyType();
@@ -236,13 +239,13 @@ public final class PolicyEditors {
    * column.
    */
   private static boolean isSingleSubtree(Map<String, String> names) {
-    boolean all = false;
+    boolean parentIsWildcard = false;
     for (String kind : List.of("database", "table", "column")) {
       String name = names.getOrDefault(kind, "*");
-      if (all && !name.equals("*")) {
+      if (parentIsWildcard && !name.equals("*")) {
         return false;
       }
-      all = name.equals("*");
+      parentIsWildcard = name.equals("*");
     }
     return !names.getOrDefault("database", "*").equals("*");
   }
@@ -264,28 +267,29 @@ public final class PolicyEditors {
    * Returns every combination of the names of a policy. Returns none if the policy excludes names
    * or has too many combinations.
    */
-  private static List<Map<String, String>> resources(Map<String, RangerPolicyResource> held) {
+  private static List<Map<String, String>> expandResources(
+      Map<String, RangerPolicyResource> policyResources) {
     List<Map<String, String>> combinations = List.of(Map.of());
-    for (Map.Entry<String, RangerPolicyResource> level : held.entrySet()) {
+    for (Map.Entry<String, RangerPolicyResource> level : policyResources.entrySet()) {
       RangerPolicyResource resource = level.getValue();
       if (resource == null || Boolean.TRUE.equals(resource.getIsExcludes())) {
         return List.of();
       }
-      List<Map<String, String>> longer = new ArrayList<>();
+      List<Map<String, String>> extendedCombinations = new ArrayList<>();
       for (String name : resource.getValues()) {
         if (name == null) {
           return List.of();
         }
         for (Map<String, String> each : combinations) {
-          Map<String, String> more = new HashMap<>(each);
-          more.put(level.getKey(), name);
-          longer.add(more);
+          Map<String, String> combination = new HashMap<>(each);
+          combination.put(level.getKey(), name);
+          extendedCombinations.add(combination);
         }
       }
-      if (longer.size() > MAX_RESOURCES) {
+      if (extendedCombinations.size() > MAX_RESOURCES) {
         return List.of();
       }
-      combinations = longer;
+      combinations = extendedCombinations;
     }
     return combinations;
   }

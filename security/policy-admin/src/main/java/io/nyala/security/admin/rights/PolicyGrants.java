@@ -94,7 +94,7 @@ public final class PolicyGrants {
    */
   public boolean mayGrant(String service, GrantRevokeRequest request, String grantor) {
     Set<String> groups = request.getGrantorGroups() == null ? Set.of() : request.getGrantorGroups();
-    String zone = zone(service, request);
+    String zone = findZone(service, request);
     return DelegatedAdministration.of(
             store, service, policy -> zone.equals(Objects.toString(policy.getZoneName(), "")))
         .mayGrant(request.getResource(), request.getAccessTypes(), grantor, groups);
@@ -104,7 +104,7 @@ public final class PolicyGrants {
    * Returns the security zone that contains the resource; empty if there is none. Only the policies
    * of that zone apply to the resource.
    */
-  private String zone(String service, GrantRevokeRequest request) {
+  private String findZone(String service, GrantRevokeRequest request) {
     Map<String, Object> resource = new HashMap<>(request.getResource());
     resource.values().removeIf("*"::equals);
     return store.zones().of(service, resource).orElse("");
@@ -153,10 +153,10 @@ public final class PolicyGrants {
       // Ranger's getters may return immutable lists.
       policy.setPolicyItems(new ArrayList<>(policy.getPolicyItems()));
       change.apply(policy);
-      List<RangerPolicyItem> left = new ArrayList<>(policy.getPolicyItems());
-      left.removeIf(
+      List<RangerPolicyItem> remainingItems = new ArrayList<>(policy.getPolicyItems());
+      remainingItems.removeIf(
           item -> KINDS.stream().allMatch(kind -> kind.itemGetter().apply(item).isEmpty()));
-      policy.setPolicyItems(left);
+      policy.setPolicyItems(remainingItems);
       try {
         if (existing.isEmpty()) {
           store.policies().create(policy, grantor);
@@ -167,11 +167,11 @@ public final class PolicyGrants {
         }
         return;
       } catch (PolicyAdminException e) {
-        boolean overtaken =
+        boolean wasChangedConcurrently =
             e.status() == 409
                 || (existing.isEmpty()
                     && (find(service, request).isPresent() || isNameTaken(policy)));
-        if (!overtaken || attempt == MAX_ATTEMPTS) {
+        if (!wasChangedConcurrently || attempt == MAX_ATTEMPTS) {
           throw e;
         }
       }
@@ -188,8 +188,8 @@ public final class PolicyGrants {
   }
 
   private Optional<RangerPolicy> find(String service, GrantRevokeRequest request) {
-    RangerPolicy wanted = newPolicy(service, request);
-    String signature = new RangerPolicyResourceSignature(wanted).getSignature();
+    RangerPolicy template = newPolicy(service, request);
+    String signature = new RangerPolicyResourceSignature(template).getSignature();
     return store.policies().ofService(service).stream()
         .filter(policy -> signature.equals(policy.getResourceSignature()))
         .findFirst();
@@ -204,10 +204,10 @@ public final class PolicyGrants {
     RangerPolicy policy = new RangerPolicy();
     policy.setService(service);
     policy.setPolicyType(RangerPolicy.POLICY_TYPE_ACCESS);
-    policy.setName(name(request.getResource()));
+    policy.setName(policyName(request.getResource()));
     policy.setDescription("created by GRANT");
     policy.setResources(resources);
-    policy.setZoneName(zone(service, request));
+    policy.setZoneName(findZone(service, request));
     PolicyJson.fillAbsentLists(policy);
     return policy;
   }
@@ -216,7 +216,7 @@ public final class PolicyGrants {
    * Returns a name such as {@code grants on table sales.orders}. Trailing levels that stand for
    * everything are omitted.
    */
-  private static String name(Map<String, String> resource) {
+  private static String policyName(Map<String, String> resource) {
     List<String> kinds =
         new ArrayList<>(RESOURCE_LEVELS.stream().filter(resource::containsKey).toList());
     while (kinds.size() > 1 && "*".equals(resource.get(kinds.get(kinds.size() - 1)))) {
@@ -255,24 +255,24 @@ public final class PolicyGrants {
    */
   private static void grant(
       RangerPolicy policy, PrincipalKind kind, String name, GrantRevokeRequest request) {
-    boolean option = Boolean.TRUE.equals(request.getDelegateAdmin());
+    boolean grantOption = Boolean.TRUE.equals(request.getDelegateAdmin());
     List<RangerPolicyItem> items = new ArrayList<>(policy.getPolicyItems());
-    RangerPolicyItem own =
+    RangerPolicyItem granteeItem =
         items.stream()
-            .filter(item -> namesOnly(item, kind, name))
-            .filter(item -> option == Boolean.TRUE.equals(item.getDelegateAdmin()))
+            .filter(item -> appliesOnlyTo(item, kind, name))
+            .filter(item -> grantOption == Boolean.TRUE.equals(item.getDelegateAdmin()))
             .findFirst()
-            .orElseGet(() -> item(kind, name, Set.of()));
-    items.remove(own);
-    Set<String> types = types(own.getAccesses());
+            .orElseGet(() -> newItem(kind, name, Set.of()));
+    items.remove(granteeItem);
+    Set<String> types = types(granteeItem.getAccesses());
     types.addAll(request.getAccessTypes());
-    RangerPolicyItem more = item(kind, name, types);
-    more.setDelegateAdmin(option);
-    items.add(more);
+    RangerPolicyItem extendedItem = newItem(kind, name, types);
+    extendedItem.setDelegateAdmin(grantOption);
+    items.add(extendedItem);
     policy.setPolicyItems(items);
   }
 
-  private static boolean namesOnly(RangerPolicyItem item, PrincipalKind kind, String name) {
+  private static boolean appliesOnlyTo(RangerPolicyItem item, PrincipalKind kind, String name) {
     int principals = 0;
     for (PrincipalKind each : KINDS) {
       principals += each.itemGetter().apply(item).size();
@@ -282,7 +282,7 @@ public final class PolicyGrants {
         && item.getConditions().isEmpty();
   }
 
-  private static RangerPolicyItem item(PrincipalKind kind, String name, Set<String> types) {
+  private static RangerPolicyItem newItem(PrincipalKind kind, String name, Set<String> types) {
     RangerPolicyItem item = new RangerPolicyItem();
     List<RangerPolicyItemAccess> accesses = new ArrayList<>();
     types.stream().sorted().forEach(type -> accesses.add(new RangerPolicyItemAccess(type, true)));
@@ -302,23 +302,23 @@ public final class PolicyGrants {
    */
   private static void revoke(
       RangerPolicy policy, PrincipalKind kind, String name, Set<String> types) {
-    List<RangerPolicyItem> left = new ArrayList<>();
+    List<RangerPolicyItem> remainingItems = new ArrayList<>();
     for (RangerPolicyItem item : policy.getPolicyItems()) {
-      List<String> others = new ArrayList<>(kind.itemGetter().apply(item));
-      if (!others.remove(name)) {
+      List<String> otherPrincipals = new ArrayList<>(kind.itemGetter().apply(item));
+      if (!otherPrincipals.remove(name)) {
         continue;
       }
-      kind.itemSetter().accept(item, others);
+      kind.itemSetter().accept(item, otherPrincipals);
       Set<String> accesses = withoutAccessTypes(item.getAccesses(), types);
       if (!accesses.isEmpty()) {
-        RangerPolicyItem own = item(kind, name, accesses);
-        own.setConditions(new ArrayList<>(item.getConditions()));
-        own.setDelegateAdmin(item.getDelegateAdmin());
-        left.add(own);
+        RangerPolicyItem granteeItem = newItem(kind, name, accesses);
+        granteeItem.setConditions(new ArrayList<>(item.getConditions()));
+        granteeItem.setDelegateAdmin(item.getDelegateAdmin());
+        remainingItems.add(granteeItem);
       }
     }
-    left.addAll(policy.getPolicyItems());
-    policy.setPolicyItems(left);
+    remainingItems.addAll(policy.getPolicyItems());
+    policy.setPolicyItems(remainingItems);
   }
 
   /**
@@ -327,18 +327,18 @@ public final class PolicyGrants {
    */
   private static Set<String> withoutAccessTypes(
       List<RangerPolicyItemAccess> accesses, Set<String> types) {
-    Set<String> held = types(accesses);
-    if (held.remove("all") && !types.contains("all")) {
+    Set<String> remainingTypes = types(accesses);
+    if (remainingTypes.remove("all") && !types.contains("all")) {
       PolicyJson.hiveServiceDef().getAccessTypes().stream()
           .map(type -> type.getName())
           .filter(type -> !type.equals("all"))
-          .forEach(held::add);
+          .forEach(remainingTypes::add);
     }
     if (types.contains("all")) {
-      held.clear();
+      remainingTypes.clear();
     }
-    held.removeAll(types);
-    return held;
+    remainingTypes.removeAll(types);
+    return remainingTypes;
   }
 
   private static Set<String> types(List<RangerPolicyItemAccess> accesses) {

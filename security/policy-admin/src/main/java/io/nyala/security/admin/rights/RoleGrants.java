@@ -61,7 +61,7 @@ public final class RoleGrants {
   }
 
   private boolean isRestricted(String role) {
-    Set<String> left = roleAndAncestors(role);
+    Set<String> affectedRoles = roleAndAncestors(role);
     return store.services().all().stream()
         .flatMap(service -> store.policies().ofService(service.getName()).stream())
         .flatMap(
@@ -72,47 +72,48 @@ public final class RoleGrants {
                     policy.getRowFilterPolicyItems(),
                     policy.getDataMaskPolicyItems()))
         .flatMap(List::stream)
-        .anyMatch(item -> item.getRoles().stream().anyMatch(left::contains));
+        .anyMatch(item -> item.getRoles().stream().anyMatch(affectedRoles::contains));
   }
 
   /** Returns the role and all roles that contain it. */
   private Set<String> roleAndAncestors(String role) {
     Set<String> found = new HashSet<>(Set.of(role));
     List<RangerRole> roles = store.roles().all();
-    boolean more = true;
-    while (more) {
-      more = false;
+    boolean rolesAdded = true;
+    while (rolesAdded) {
+      rolesAdded = false;
       for (RangerRole each : roles) {
         boolean contains =
             each.getRoles().stream().anyMatch(member -> found.contains(member.getName()));
-        more |= contains && found.add(each.getName());
+        rolesAdded |= contains && found.add(each.getName());
       }
     }
     return found;
   }
 
   public void grant(GrantRevokeRoleRequest request, String grantor) {
-    boolean option = Boolean.TRUE.equals(request.getGrantOption());
+    boolean adminOption = Boolean.TRUE.equals(request.getGrantOption());
     change(
         request,
         grantor,
         role -> {
-          role.setUsers(withMembers(role.getUsers(), orEmpty(request.getUsers()), option));
-          role.setGroups(withMembers(role.getGroups(), orEmpty(request.getGroups()), option));
-          role.setRoles(withMembers(role.getRoles(), orEmpty(request.getRoles()), option));
+          role.setUsers(withMembers(role.getUsers(), orEmpty(request.getUsers()), adminOption));
+          role.setGroups(withMembers(role.getGroups(), orEmpty(request.getGroups()), adminOption));
+          role.setRoles(withMembers(role.getRoles(), orEmpty(request.getRoles()), adminOption));
         });
   }
 
   /** Revokes roles. If the request has the grant option, only the option is revoked. */
   public void revoke(GrantRevokeRoleRequest request, String grantor) {
-    boolean option = Boolean.TRUE.equals(request.getGrantOption());
+    boolean adminOption = Boolean.TRUE.equals(request.getGrantOption());
     change(
         request,
         grantor,
         role -> {
-          role.setUsers(withoutMembers(role.getUsers(), orEmpty(request.getUsers()), option));
-          role.setGroups(withoutMembers(role.getGroups(), orEmpty(request.getGroups()), option));
-          role.setRoles(withoutMembers(role.getRoles(), orEmpty(request.getRoles()), option));
+          role.setUsers(withoutMembers(role.getUsers(), orEmpty(request.getUsers()), adminOption));
+          role.setGroups(
+              withoutMembers(role.getGroups(), orEmpty(request.getGroups()), adminOption));
+          role.setRoles(withoutMembers(role.getRoles(), orEmpty(request.getRoles()), adminOption));
         });
   }
 
@@ -142,15 +143,15 @@ public final class RoleGrants {
   }
 
   private static List<RoleMember> withMembers(
-      List<RoleMember> members, Set<String> names, boolean option) {
+      List<RoleMember> members, Set<String> names, boolean adminOption) {
     List<RoleMember> changed = new ArrayList<>();
     for (RoleMember member : members) {
-      boolean admin = member.getIsAdmin() || (option && names.contains(member.getName()));
+      boolean admin = member.getIsAdmin() || (adminOption && names.contains(member.getName()));
       changed.add(new RoleMember(member.getName(), admin));
     }
     names.stream()
         .filter(name -> members.stream().noneMatch(member -> name.equals(member.getName())))
-        .forEach(name -> changed.add(new RoleMember(name, option)));
+        .forEach(name -> changed.add(new RoleMember(name, adminOption)));
     return changed;
   }
 

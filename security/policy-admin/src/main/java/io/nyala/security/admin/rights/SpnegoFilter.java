@@ -87,13 +87,13 @@ public final class SpnegoFilter implements Filter {
     HttpServletRequest http = (HttpServletRequest) request;
     HttpServletResponse reply = (HttpServletResponse) response;
     setSecurityHeaders(reply);
-    Optional<Login> login = login(http, reply);
+    Optional<Login> login = authenticate(http, reply);
     if (login.isEmpty()) {
       refuse(http, reply);
     } else if (isUnprotectedBrowserChange(http)) {
       sendError(reply, HttpServletResponse.SC_BAD_REQUEST, "Missing header " + XSRF_HEADER);
     } else {
-      http.setAttribute(PRINCIPAL, login.get().principal());
+      http.setAttribute(PRINCIPAL, login.get().authenticateKerberos());
       chain.doFilter(new AuthenticatedRequest(http, login.get().user()), reply);
     }
   }
@@ -109,7 +109,7 @@ public final class SpnegoFilter implements Filter {
 
   private record Login(String principal, String user) {}
 
-  private Optional<Login> login(HttpServletRequest request, HttpServletResponse reply) {
+  private Optional<Login> authenticate(HttpServletRequest request, HttpServletResponse reply) {
     String header = request.getHeader("Authorization");
     if (passwords.isPresent() && header != null && header.regionMatches(true, 0, "Basic ", 0, 6)) {
       try {
@@ -122,7 +122,8 @@ public final class SpnegoFilter implements Filter {
       }
     }
     try {
-      return principal(request, reply).map(name -> new Login(name, mapping.userOf(name)));
+      return authenticateKerberos(request, reply)
+          .map(name -> new Login(name, mapping.userOf(name)));
     } catch (NyalaException e) {
       log.warn("{}", e.getMessage());
       logins.recordRefused(request.getRemoteAddr(), String.valueOf(e.getMessage()));
@@ -130,10 +131,11 @@ public final class SpnegoFilter implements Filter {
     }
   }
 
-  private Optional<String> principal(HttpServletRequest request, HttpServletResponse reply) {
+  private Optional<String> authenticateKerberos(
+      HttpServletRequest request, HttpServletResponse reply) {
     String header = request.getHeader("Authorization");
     if (header == null) {
-      return request.getMethod().equals("GET") ? fromCookie(request) : Optional.empty();
+      return request.getMethod().equals("GET") ? principalFromCookie(request) : Optional.empty();
     }
     if (!header.regionMatches(true, 0, SCHEME + " ", 0, SCHEME.length() + 1)
         || header.length() > MAX_TOKEN_LENGTH) {
@@ -145,8 +147,8 @@ public final class SpnegoFilter implements Filter {
       accepted
           .reply()
           .ifPresent(answer -> reply.setHeader("WWW-Authenticate", SCHEME + " " + answer));
-      reply.addCookie(cookie(sessions.issue(accepted.principal())));
-      return Optional.of(accepted.principal());
+      reply.addCookie(createCookie(sessions.issue(accepted.authenticateKerberos())));
+      return Optional.of(accepted.authenticateKerberos());
     } catch (GSSException | IllegalArgumentException e) {
       log.info("Handshake from {} refused: {}", request.getRemoteAddr(), e.getMessage());
       logins.recordRefused(request.getRemoteAddr(), String.valueOf(e.getMessage()));
@@ -156,7 +158,7 @@ public final class SpnegoFilter implements Filter {
     }
   }
 
-  private Optional<String> fromCookie(HttpServletRequest request) {
+  private Optional<String> principalFromCookie(HttpServletRequest request) {
     Cookie[] cookies = request.getCookies();
     if (cookies != null) {
       for (Cookie cookie : cookies) {
@@ -180,7 +182,7 @@ public final class SpnegoFilter implements Filter {
     }
   }
 
-  private Cookie cookie(String value) {
+  private Cookie createCookie(String value) {
     Cookie cookie = new Cookie(COOKIE_NAME, value);
     cookie.setHttpOnly(true);
     cookie.setSecure(secure);

@@ -86,9 +86,10 @@ record ZoneRights(
     return isListedIn(zone.getAuditUsers(), zone.getAuditUserGroups(), zone.getAuditRoles());
   }
 
-  private boolean isListedIn(List<String> users, List<String> ofGroups, List<String> ofRoles) {
+  private boolean isListedIn(
+      List<String> users, List<String> listedGroups, List<String> listedRoles) {
     return users.contains(user)
-        || ofGroups.stream().anyMatch(groups::contains)
-        || ofRoles.stream().anyMatch(roles::contains);
+        || listedGroups.stream().anyMatch(groups::contains)
+        || listedRoles.stream().anyMatch(roles::contains);
   }
 }

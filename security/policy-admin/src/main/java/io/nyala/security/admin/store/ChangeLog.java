@@ -71,16 +71,17 @@ final class ChangeLog {
    * because something other than policies changed or the log does not reach back far enough.
    */
   static Optional<List<RangerPolicyDelta>> deltasBetween(
-      Connection connection, String service, long known, long current) throws SQLException {
-    Map<Long, RangerPolicyDelta> last = new LinkedHashMap<>();
-    long rows = 0;
+      Connection connection, String service, long knownVersion, long currentVersion)
+      throws SQLException {
+    Map<Long, RangerPolicyDelta> lastDeltaByPolicy = new LinkedHashMap<>();
+    long changeCount = 0;
     try (PreparedStatement query =
         connection.prepareStatement(
             "SELECT c.service_version, c.change_type, r.json FROM policy_change c LEFT JOIN revision"
                 + " r ON r.kind = 'policy' AND r.id = c.policy_id AND r.version = c.policy_version"
                 + " WHERE c.service = ? AND c.service_version > ? ORDER BY c.service_version")) {
       query.setString(1, service);
-      query.setLong(2, known);
+      query.setLong(2, knownVersion);
       try (ResultSet row = query.executeQuery()) {
         while (row.next()) {
           String json = row.getString(3);
@@ -89,23 +90,25 @@ final class ChangeLog {
             return Optional.empty();
           }
           RangerPolicy policy = PolicyJson.read(json, RangerPolicy.class);
-          RangerPolicyDelta before = last.remove(policy.getId());
-          last.put(
+          RangerPolicyDelta previousDelta = lastDeltaByPolicy.remove(policy.getId());
+          lastDeltaByPolicy.put(
               policy.getId(),
               new RangerPolicyDelta(
-                  policy.getId(), mergeChangeTypes(before, type), row.getLong(1), policy));
-          rows++;
+                  policy.getId(), mergeChangeTypes(previousDelta, type), row.getLong(1), policy));
+          changeCount++;
         }
       }
     }
-    return rows == current - known ? Optional.of(new ArrayList<>(last.values())) : Optional.empty();
+    return changeCount == currentVersion - knownVersion
+        ? Optional.of(new ArrayList<>(lastDeltaByPolicy.values()))
+        : Optional.empty();
   }
 
   private static int mergeChangeTypes(
-      @org.jspecify.annotations.Nullable RangerPolicyDelta before, int type) {
+      @org.jspecify.annotations.Nullable RangerPolicyDelta previousDelta, int type) {
     boolean stillNew =
-        before != null
-            && before.getChangeType() == RangerPolicyDelta.CHANGE_TYPE_POLICY_CREATE
+        previousDelta != null
+            && previousDelta.getChangeType() == RangerPolicyDelta.CHANGE_TYPE_POLICY_CREATE
             && type == RangerPolicyDelta.CHANGE_TYPE_POLICY_UPDATE;
     return stillNew ? RangerPolicyDelta.CHANGE_TYPE_POLICY_CREATE : type;
   }

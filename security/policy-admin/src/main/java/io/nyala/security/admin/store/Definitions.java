@@ -105,11 +105,12 @@ public final class Definitions {
   }
 
   private RangerServiceDef requireUserDefined(Connection connection, long id) throws SQLException {
-    Optional<RangerServiceDef> own = Tables.DEFINITIONS.byId(connection, id);
-    if (own.isEmpty() && all(connection).stream().anyMatch(each -> each.getId().equals(id))) {
+    Optional<RangerServiceDef> userDefined = Tables.DEFINITIONS.byId(connection, id);
+    if (userDefined.isEmpty()
+        && all(connection).stream().anyMatch(each -> each.getId().equals(id))) {
       throw PolicyAdminException.invalid("Ranger's own service definitions cannot be changed");
     }
-    return own.orElseThrow(() -> PolicyAdminException.notFound("Service definition " + id));
+    return userDefined.orElseThrow(() -> PolicyAdminException.notFound("Service definition " + id));
   }
 
   private void validate(

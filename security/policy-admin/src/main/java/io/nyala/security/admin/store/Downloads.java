@@ -41,20 +41,22 @@ public final class Downloads {
   /**
    * Returns the policies of a service and of its tag service.
    *
-   * @param known version that the plugin has, -1 for none
-   * @param deltas whether the plugin accepts differences; it gets them if only policies changed
+   * @param knownVersion version that the plugin has, -1 for none
+   * @param acceptsDeltas whether the plugin accepts differences; it gets them if only policies
+   *     changed
    * @throws PolicyAdminException 404
    */
-  public Optional<ServicePolicies> policies(String name, long known, boolean deltas) {
+  public Optional<ServicePolicies> policies(String name, long knownVersion, boolean acceptsDeltas) {
     return store.read(
         connection -> {
           RangerService service = Services.require(connection, name);
-          if (service.getPolicyVersion() == known) {
+          if (service.getPolicyVersion() == knownVersion) {
             return Optional.empty();
           }
           Optional<List<RangerPolicyDelta>> changes =
-              deltas && known > 0
-                  ? ChangeLog.deltasBetween(connection, name, known, service.getPolicyVersion())
+              acceptsDeltas && knownVersion > 0
+                  ? ChangeLog.deltasBetween(
+                      connection, name, knownVersion, service.getPolicyVersion())
                   : Optional.empty();
           ServicePolicies all = header(connection, service);
           if (changes.isPresent()) {
@@ -133,61 +135,61 @@ public final class Downloads {
 
   /** Adds each policy to its part of the download: the service, one of its zones, or its tags. */
   static void addPolicies(ServicePolicies all, List<RangerPolicy> policies) {
-    List<RangerPolicy> plain = new ArrayList<>();
-    List<RangerPolicy> ofTags = new ArrayList<>();
-    Map<String, List<RangerPolicy>> ofZones = new HashMap<>();
+    List<RangerPolicy> outsideZones = new ArrayList<>();
+    List<RangerPolicy> tagPolicies = new ArrayList<>();
+    Map<String, List<RangerPolicy>> byZone = new HashMap<>();
     for (RangerPolicy policy : policies) {
       if (!policy.getService().equals(all.getServiceName())) {
-        ofTags.add(policy);
+        tagPolicies.add(policy);
       } else if (policy.getZoneName() == null || policy.getZoneName().isEmpty()) {
-        plain.add(policy);
+        outsideZones.add(policy);
       } else {
-        ofZones.computeIfAbsent(policy.getZoneName(), zone -> new ArrayList<>()).add(policy);
+        byZone.computeIfAbsent(policy.getZoneName(), zone -> new ArrayList<>()).add(policy);
       }
     }
-    all.setPolicies(plain);
+    all.setPolicies(outsideZones);
     if (all.getTagPolicies() != null) {
-      all.getTagPolicies().setPolicies(ofTags);
+      all.getTagPolicies().setPolicies(tagPolicies);
     }
     if (all.getSecurityZones() != null) {
       all.getSecurityZones()
-          .forEach((name, info) -> info.setPolicies(ofZones.getOrDefault(name, List.of())));
+          .forEach((name, info) -> info.setPolicies(byZone.getOrDefault(name, List.of())));
     }
   }
 
   private static void addChanges(ServicePolicies all, List<RangerPolicyDelta> changes) {
-    List<RangerPolicyDelta> plain = new ArrayList<>();
-    Map<String, List<RangerPolicyDelta>> ofZones = new HashMap<>();
+    List<RangerPolicyDelta> outsideZones = new ArrayList<>();
+    Map<String, List<RangerPolicyDelta>> byZone = new HashMap<>();
     for (RangerPolicyDelta change : changes) {
-      boolean zoned =
+      boolean isInZone =
           Objects.equals(change.getPolicy().getService(), all.getServiceName())
               && change.getZoneName() != null
               && !change.getZoneName().isEmpty();
-      if (zoned) {
-        ofZones.computeIfAbsent(change.getZoneName(), zone -> new ArrayList<>()).add(change);
+      if (isInZone) {
+        byZone.computeIfAbsent(change.getZoneName(), zone -> new ArrayList<>()).add(change);
       } else {
-        plain.add(change);
+        outsideZones.add(change);
       }
     }
-    all.setPolicyDeltas(plain);
+    all.setPolicyDeltas(outsideZones);
     if (all.getSecurityZones() != null) {
       all.getSecurityZones()
-          .forEach((name, info) -> info.setPolicyDeltas(ofZones.getOrDefault(name, List.of())));
+          .forEach((name, info) -> info.setPolicyDeltas(byZone.getOrDefault(name, List.of())));
     }
   }
 
   /**
    * Returns the roles.
    *
-   * @param known version that the plugin has, -1 for none
+   * @param knownVersion version that the plugin has, -1 for none
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public Optional<RangerRoles> roles(String service, long known) {
+  public Optional<RangerRoles> roles(String service, long knownVersion) {
     return store.read(
         connection -> {
           Services.require(connection, service);
           long version = EntityStore.lastValue(connection, Roles.VERSION_COUNTER);
-          if (version == known) {
+          if (version == knownVersion) {
             return Optional.empty();
           }
           RangerRoles roles = new RangerRoles();
@@ -202,14 +204,14 @@ public final class Downloads {
   /**
    * Returns the tags of a service's resources.
    *
-   * @param known version that the plugin has, -1 for none
+   * @param knownVersion version that the plugin has, -1 for none
    * @throws PolicyAdminException 404 if there is no such service
    */
-  public Optional<ServiceTags> tags(String name, long known) {
+  public Optional<ServiceTags> tags(String name, long knownVersion) {
     return store.read(
         connection -> {
           RangerService service = Services.require(connection, name);
-          return service.getTagVersion() == known
+          return service.getTagVersion() == knownVersion
               ? Optional.empty()
               : Optional.of(RangerServiceTags.toServiceTags(Tags.read(connection, service)));
         });

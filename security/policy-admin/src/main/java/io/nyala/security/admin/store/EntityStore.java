@@ -52,7 +52,7 @@ final class EntityStore {
     return runExclusively(work, false);
   }
 
-  private <T> T runExclusively(Work<T> work, boolean keep) {
+  private <T> T runExclusively(Work<T> work, boolean shouldCommit) {
     writeLock.lock();
     try {
       return transaction(
@@ -60,25 +60,25 @@ final class EntityStore {
             incrementCounter(connection, LOCK_COUNTER);
             return work.run(connection);
           },
-          keep);
+          shouldCommit);
     } finally {
       writeLock.unlock();
     }
   }
 
-  private <T> T transaction(Work<T> work, boolean keep) {
+  private <T> T transaction(Work<T> work, boolean shouldCommit) {
     try (Connection connection = source.getConnection()) {
       connection.setAutoCommit(false);
-      boolean done = false;
+      boolean committed = false;
       try {
         T result = work.run(connection);
-        if (keep) {
+        if (shouldCommit) {
           connection.commit();
-          done = true;
+          committed = true;
         }
         return result;
       } finally {
-        if (!done) {
+        if (!committed) {
           connection.rollback();
         }
       }

@@ -58,7 +58,7 @@ record EntityTable<T extends RangerBaseModelObject>(
     try (PreparedStatement insert =
         connection.prepareStatement(
             "INSERT INTO entity (service, name, guid, signature, json, kind, id) VALUES (?, ?, ?, ?, ?, ?, ?)")) {
-      fill(insert, object);
+      bindColumns(insert, object);
       insert.executeUpdate();
     }
   }
@@ -68,7 +68,7 @@ record EntityTable<T extends RangerBaseModelObject>(
         connection.prepareStatement(
             "UPDATE entity SET service = ?, name = ?, guid = ?, signature = ?, json = ? WHERE kind = ? AND id ="
                 + " ?")) {
-      fill(update, object);
+      bindColumns(update, object);
       update.executeUpdate();
     }
   }
@@ -82,12 +82,12 @@ record EntityTable<T extends RangerBaseModelObject>(
     }
   }
 
-  private void fill(PreparedStatement statement, T object) throws SQLException {
+  private void bindColumns(PreparedStatement statement, T object) throws SQLException {
     statement.setString(1, serviceOf.apply(object));
     statement.setString(2, nameOf.apply(object));
     statement.setString(3, object.getGuid());
     statement.setString(4, signatureOf.apply(object));
-    statement.setString(5, json(object));
+    statement.setString(5, toJson(object));
     statement.setString(6, kind);
     statement.setLong(7, object.getId());
   }
@@ -113,7 +113,7 @@ record EntityTable<T extends RangerBaseModelObject>(
     return found.isEmpty() ? Optional.empty() : Optional.of(found.get(0));
   }
 
-  String json(T object) {
+  String toJson(T object) {
     return PolicyJson.write(object);
   }
 }

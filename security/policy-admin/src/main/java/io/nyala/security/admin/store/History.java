@@ -83,11 +83,13 @@ public final class History {
             .findFirst();
     List<RangerSecurityZone> zones = objectsAt(connection, Tables.ZONES, "", time);
     ServicePolicies all = downloads.header(connection, service, tagService, zones);
-    List<RangerPolicy> held = new ArrayList<>(objectsAt(connection, Tables.POLICIES, name, time));
+    List<RangerPolicy> objectsAtTime =
+        new ArrayList<>(objectsAt(connection, Tables.POLICIES, name, time));
     if (tagService.isPresent()) {
-      held.addAll(objectsAt(connection, Tables.POLICIES, tagService.get().getName(), time));
+      objectsAtTime.addAll(
+          objectsAt(connection, Tables.POLICIES, tagService.get().getName(), time));
     }
-    Downloads.addPolicies(all, held);
+    Downloads.addPolicies(all, objectsAtTime);
     return new PolicySet(all, roles(connection, name, time), tags(connection, service, time));
   }
 
@@ -96,8 +98,8 @@ public final class History {
     RangerRoles roles = new RangerRoles();
     roles.setServiceName(service);
     roles.setRoleVersion(1L);
-    List<RangerRole> held = objectsAt(connection, Tables.ROLES, "", time);
-    roles.setRangerRoles(new HashSet<>(held));
+    List<RangerRole> objectsAtTime = objectsAt(connection, Tables.ROLES, "", time);
+    roles.setRangerRoles(new HashSet<>(objectsAtTime));
     return roles;
   }
 

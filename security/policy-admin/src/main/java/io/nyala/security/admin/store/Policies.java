@@ -160,22 +160,22 @@ public final class Policies {
    * @param override whether to delete all other policies of the imported policies' services
    * @return number of imported policies
    */
-  public int importAll(List<RangerPolicy> given, boolean override, String user) {
+  public int importAll(List<RangerPolicy> imported, boolean override, String user) {
     return store.write(
         connection -> {
           if (override) {
             for (String service :
-                given.stream().map(RangerPolicy::getService).distinct().toList()) {
+                imported.stream().map(RangerPolicy::getService).distinct().toList()) {
               for (RangerPolicy old : Tables.POLICIES.ofService(connection, service)) {
                 delete(connection, old, user);
               }
             }
           }
-          for (RangerPolicy policy : given) {
+          for (RangerPolicy policy : imported) {
             policy.setId(null);
-            put(connection, policy, user);
+            createOrReplace(connection, policy, user);
           }
-          return given.size();
+          return imported.size();
         });
   }
 
@@ -183,7 +183,8 @@ public final class Policies {
    * Replaces the policy with the same id, or else the policy with the same service, zone and name.
    * Creates the policy if neither exists.
    */
-  private void put(Connection connection, RangerPolicy policy, String user) throws SQLException {
+  private void createOrReplace(Connection connection, RangerPolicy policy, String user)
+      throws SQLException {
     policy.setVersion(null);
     Long id = policy.getId();
     if (id == null && policy.getService() != null && policy.getName() != null) {
@@ -209,7 +210,7 @@ public final class Policies {
       delete(connection, require(connection, id), user);
     }
     for (RangerPolicy draft : drafts) {
-      put(connection, draft, user);
+      createOrReplace(connection, draft, user);
     }
   }
 

@@ -23,20 +23,20 @@ public final class PolicyAdminException extends RuntimeException {
     return invalid(List.of(detail));
   }
 
-  public static PolicyAdminException notFound(String what) {
-    return new PolicyAdminException(404, List.of(what + " does not exist"));
+  public static PolicyAdminException notFound(String description) {
+    return new PolicyAdminException(404, List.of(description + " does not exist"));
   }
 
-  public static PolicyAdminException forbidden(String what) {
-    return new PolicyAdminException(403, List.of(what));
+  public static PolicyAdminException forbidden(String description) {
+    return new PolicyAdminException(403, List.of(description));
   }
 
-  public static PolicyAdminException conflict(String what) {
-    return new PolicyAdminException(409, List.of(what));
+  public static PolicyAdminException conflict(String description) {
+    return new PolicyAdminException(409, List.of(description));
   }
 
-  public static PolicyAdminException unavailable(String what) {
-    return new PolicyAdminException(503, List.of(what));
+  public static PolicyAdminException unavailable(String description) {
+    return new PolicyAdminException(503, List.of(description));
   }
 
   /** Returns the HTTP status. */

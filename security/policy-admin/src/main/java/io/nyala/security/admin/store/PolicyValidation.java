@@ -92,7 +92,9 @@ final class PolicyValidation {
   void validate(RangerPolicy policy) {
     int type = policy.getPolicyType();
     checkResources(type, policy.getResources());
-    policy.getAdditionalResources().forEach(more -> checkResources(type, more));
+    policy
+        .getAdditionalResources()
+        .forEach(additionalResources -> checkResources(type, additionalResources));
     checkItems(policy, type);
     checkConditions("conditions", policy.getConditions());
     if (!errors.isEmpty()) {
@@ -105,9 +107,9 @@ final class PolicyValidation {
       errors.add("resources: at least one is required");
       return;
     }
-    boolean exact = type != RangerPolicy.POLICY_TYPE_ACCESS;
+    boolean requiresAllLevels = type != RangerPolicy.POLICY_TYPE_ACCESS;
     Set<String> keys = new HashSet<>(resources.keySet());
-    if (!helper.isValidHierarchy(type, keys, exact) || !startsAtTheTop(type, keys)) {
+    if (!helper.isValidHierarchy(type, keys, requiresAllLevels) || !startsAtTheTop(type, keys)) {
       errors.add(
           "resources: the levels " + keys + " cannot be combined in a policy of type " + type);
       return;
@@ -193,16 +195,16 @@ final class PolicyValidation {
     return definitions.stream().map(RangerAccessTypeDef::getName).collect(Collectors.toSet());
   }
 
-  private void requireEmpty(String where, List<?> items) {
+  private void requireEmpty(String fieldPath, List<?> items) {
     if (!items.isEmpty()) {
-      errors.add(where + ": not allowed in a policy of this type");
+      errors.add(fieldPath + ": not allowed in a policy of this type");
     }
   }
 
   private void checkItems(
-      String where, List<? extends RangerPolicyItem> items, Set<String> accessTypes) {
+      String fieldPath, List<? extends RangerPolicyItem> items, Set<String> accessTypes) {
     for (int i = 0; i < items.size(); i++) {
-      checkItem(where + "[" + i + "]", items.get(i), accessTypes);
+      checkItem(fieldPath + "[" + i + "]", items.get(i), accessTypes);
     }
   }
 
@@ -219,45 +221,45 @@ final class PolicyValidation {
     return list.stream().anyMatch(java.util.Objects::isNull);
   }
 
-  private void checkItem(String where, RangerPolicyItem item, Set<String> accessTypes) {
-    List<String> who = new ArrayList<>(item.getUsers());
-    who.addAll(item.getGroups());
-    who.addAll(item.getRoles());
-    if (who.isEmpty() || who.stream().anyMatch(PolicyValidation::isBlank)) {
+  private void checkItem(String fieldPath, RangerPolicyItem item, Set<String> accessTypes) {
+    List<String> principals = new ArrayList<>(item.getUsers());
+    principals.addAll(item.getGroups());
+    principals.addAll(item.getRoles());
+    if (principals.isEmpty() || principals.stream().anyMatch(PolicyValidation::isBlank)) {
       errors.add(
-          where + ": at least one user, group or role is required, and no name may be empty");
+          fieldPath + ": at least one user, group or role is required, and no name may be empty");
     }
     for (String role : item.getRoles()) {
       if (!knownRoles.contains(role)) {
-        errors.add(where + ".roles: the role " + role + " does not exist");
+        errors.add(fieldPath + ".roles: the role " + role + " does not exist");
       }
     }
     if (item.getAccesses().isEmpty() && !Boolean.TRUE.equals(item.getDelegateAdmin())) {
-      errors.add(where + ".accesses: at least one is required");
+      errors.add(fieldPath + ".accesses: at least one is required");
     }
     for (RangerPolicyItemAccess access : item.getAccesses()) {
       if (access.getType() == null || !accessTypes.contains(access.getType())) {
-        errors.add(where + ".accesses: " + access.getType() + " is not one of " + accessTypes);
+        errors.add(fieldPath + ".accesses: " + access.getType() + " is not one of " + accessTypes);
       }
     }
-    checkConditions(where + ".conditions", item.getConditions());
+    checkConditions(fieldPath + ".conditions", item.getConditions());
   }
 
-  private void checkConditions(String where, List<RangerPolicyItemCondition> conditions) {
+  private void checkConditions(String fieldPath, List<RangerPolicyItemCondition> conditions) {
     for (RangerPolicyItemCondition condition : conditions) {
       String type = condition.getType();
       if (ServiceDefUtil.IMPLICIT_CONDITION_EXPRESSION_NAME.equals(type)) {
         errors.add(
-            where
+            fieldPath
                 + ": the condition "
                 + type
                 + " is not supported, because it needs a script engine");
       } else if (ServiceDefUtil.getConditionDef(serviceDef, type) == null) {
-        errors.add(where + ": the condition " + type + " does not exist");
+        errors.add(fieldPath + ": the condition " + type + " does not exist");
       } else if (condition.getValues().isEmpty()
           || condition.getValues().stream().anyMatch(PolicyValidation::isBlank)) {
         errors.add(
-            where
+            fieldPath
                 + ": the condition "
                 + type
                 + " needs at least one value, and no value may be empty");
@@ -267,12 +269,12 @@ final class PolicyValidation {
 
   private void checkMask(RangerDataMaskPolicyItem item) {
     String type = item.getDataMaskInfo() == null ? null : item.getDataMaskInfo().getDataMaskType();
-    Set<String> known =
+    Set<String> maskTypes =
         serviceDef.getDataMaskDef().getMaskTypes().stream()
             .map(RangerDataMaskTypeDef::getName)
             .collect(Collectors.toSet());
-    if (type == null || !known.contains(type)) {
-      errors.add("dataMaskPolicyItems: the mask type " + type + " is not one of " + known);
+    if (type == null || !maskTypes.contains(type)) {
+      errors.add("dataMaskPolicyItems: the mask type " + type + " is not one of " + maskTypes);
     } else if (type.endsWith(RangerPolicy.MASK_TYPE_CUSTOM)
         && isBlank(item.getDataMaskInfo().getValueExpr())) {
       errors.add("dataMaskPolicyItems: the mask CUSTOM needs a valueExpr");

@@ -16,21 +16,21 @@ public final class ResourceMatch {
   private ResourceMatch() {}
 
   /**
-   * Returns whether {@code resource} equals, contains or is contained in {@code held}.
+   * Returns whether {@code resource} equals, contains or is contained in {@code policyResources}.
    *
    * @param policyType selects the resources of the service definition that apply
-   * @param held names and patterns of the policy, zone or tag, by resource level (such as database,
-   *     table and column)
+   * @param policyResources names and patterns of the policy, zone or tag, by resource level (such
+   *     as database, table and column)
    * @param resource names by resource level; an omitted lower level means all objects on that level
    */
   public static MatchType of(
       RangerServiceDef definition,
       int policyType,
-      Map<String, RangerPolicyResource> held,
+      Map<String, RangerPolicyResource> policyResources,
       Map<String, Object> resource) {
     RangerDefaultPolicyResourceMatcher matcher = new RangerDefaultPolicyResourceMatcher();
     matcher.setServiceDef(definition);
-    matcher.setPolicyResources(held, policyType);
+    matcher.setPolicyResources(policyResources, policyType);
     matcher.init();
     return matcher.getMatchType(new RangerAccessResourceImpl(resource), new HashMap<>());
   }

@@ -54,8 +54,8 @@ public final class Roles {
     return store.write(
         connection -> {
           validate(connection, role);
-          Optional<RangerRole> same = Tables.ROLES.byName(connection, "", role.getName());
-          if (same.isPresent()) {
+          Optional<RangerRole> existing = Tables.ROLES.byName(connection, "", role.getName());
+          if (existing.isPresent()) {
             throw PolicyAdminException.invalid(
                 ValidationErrorCode.ROLE_VALIDATION_ERR_ROLE_NAME_CONFLICT.getMessage(
                     role.getName()));

@@ -37,21 +37,21 @@ final class Schema {
    */
   static void upgrade(Connection connection) throws SQLException {
     run(connection, "CREATE TABLE IF NOT EXISTS schema_step (step INT PRIMARY KEY)");
-    int taken;
+    int appliedSteps;
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT COUNT(*) FROM schema_step")) {
       row.next();
-      taken = row.getInt(1);
+      appliedSteps = row.getInt(1);
     }
-    if (taken > STEPS.size()) {
+    if (appliedSteps > STEPS.size()) {
       throw new SQLException(
           "The database was upgraded by a later release of Nyala (step "
-              + taken
+              + appliedSteps
               + "; this release knows "
               + STEPS.size()
               + ")");
     }
-    for (int step = taken; step < STEPS.size(); step++) {
+    for (int step = appliedSteps; step < STEPS.size(); step++) {
       STEPS.get(step).apply(connection);
       run(connection, "INSERT INTO schema_step (step) VALUES (" + (step + 1) + ")");
     }
@@ -117,18 +117,18 @@ final class Schema {
     } catch (JsonProcessingException e) {
       throw new SQLException("The stored " + kind + " " + id + " cannot be read", e);
     }
-    try (PreparedStatement sign =
+    try (PreparedStatement setSignature =
             connection.prepareStatement(
                 "UPDATE entity SET signature = ? WHERE kind = ? AND id = ?");
-        PreparedStatement forget =
+        PreparedStatement deleteRevisions =
             connection.prepareStatement("DELETE FROM revision WHERE kind = ? AND id = ?")) {
-      sign.setString(1, object.path("resourceSignature").asText(""));
-      sign.setString(2, kind);
-      sign.setLong(3, id);
-      sign.executeUpdate();
-      forget.setString(1, kind);
-      forget.setLong(2, id);
-      forget.executeUpdate();
+      setSignature.setString(1, object.path("resourceSignature").asText(""));
+      setSignature.setString(2, kind);
+      setSignature.setLong(3, id);
+      setSignature.executeUpdate();
+      deleteRevisions.setString(1, kind);
+      deleteRevisions.setLong(2, id);
+      deleteRevisions.executeUpdate();
     }
     Revisions.add(
         connection,

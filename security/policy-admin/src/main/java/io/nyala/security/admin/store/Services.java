@@ -140,12 +140,12 @@ public final class Services {
     }
     String tags = service.getTagService();
     if (tags != null && !tags.isBlank()) {
-      boolean known =
+      boolean isTagService =
           Tables.SERVICES
               .byName(connection, "", tags)
               .filter(each -> each.getType().equals(TagServiceDefinition.NAME))
               .isPresent();
-      if (!known || service.getType().equals(TagServiceDefinition.NAME)) {
+      if (!isTagService || service.getType().equals(TagServiceDefinition.NAME)) {
         throw PolicyAdminException.invalid("tagService: " + tags + " is not a tag service");
       }
     }

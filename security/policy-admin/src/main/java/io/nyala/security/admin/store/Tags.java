@@ -54,19 +54,19 @@ public final class Tags {
   }
 
   static RangerServiceTags read(Connection connection, RangerService service) throws SQLException {
-    Map<String, RangerTagDef> known = new HashMap<>();
+    Map<String, RangerTagDef> existing = new HashMap<>();
     for (RangerTagDef definition : Tables.TAG_DEFINITIONS.all(connection)) {
-      known.put(definition.getName(), definition);
+      existing.put(definition.getName(), definition);
     }
     return assemble(
-        service, Tables.TAGGED_RESOURCES.ofService(connection, service.getName()), known);
+        service, Tables.TAGGED_RESOURCES.ofService(connection, service.getName()), existing);
   }
 
   static RangerServiceTags assemble(
-      RangerService service, List<TaggedResource> tagged, Map<String, RangerTagDef> known) {
-    Map<Long, RangerTagDef> used = new HashMap<>();
+      RangerService service, List<TaggedResource> tagged, Map<String, RangerTagDef> existing) {
+    Map<Long, RangerTagDef> usedDefinitions = new HashMap<>();
     Map<Long, RangerTag> tags = new HashMap<>();
-    Map<Long, List<Long>> ofResource = new HashMap<>();
+    Map<Long, List<Long>> tagIdsByResource = new HashMap<>();
     List<RangerServiceResource> resources = new ArrayList<>();
     for (TaggedResource each : tagged) {
       List<Long> ids = new ArrayList<>();
@@ -75,22 +75,22 @@ public final class Tags {
         tag.setId(id);
         tags.put(id, tag);
         ids.add(id);
-        RangerTagDef definition = known.get(tag.getType());
+        RangerTagDef definition = existing.get(tag.getType());
         if (definition != null) {
-          used.put(definition.getId(), definition);
+          usedDefinitions.put(definition.getId(), definition);
         }
       }
       resources.add(withoutTags(each));
-      ofResource.put(each.getId(), ids);
+      tagIdsByResource.put(each.getId(), ids);
     }
     RangerServiceTags all =
         new RangerServiceTags(
             RangerServiceTags.OP_SET,
             service.getName(),
-            used,
+            usedDefinitions,
             tags,
             resources,
-            ofResource,
+            tagIdsByResource,
             service.getTagVersion(),
             service.getTagUpdateTime());
     return all;
@@ -153,9 +153,12 @@ public final class Tags {
    */
   private void createMissingDefinitions(
       Connection connection, RangerServiceTags request, String user) throws SQLException {
-    Map<String, RangerTagDef> sent = new HashMap<>();
+    Map<String, RangerTagDef> requestedDefinitions = new HashMap<>();
     if (request.getTagDefinitions() != null) {
-      request.getTagDefinitions().values().forEach(each -> sent.put(each.getName(), each));
+      request
+          .getTagDefinitions()
+          .values()
+          .forEach(each -> requestedDefinitions.put(each.getName(), each));
     }
     if (request.getTags() != null) {
       for (RangerTag tag : request.getTags().values()) {
@@ -163,10 +166,11 @@ public final class Tags {
           throw PolicyAdminException.invalid(
               "tags: " + tag.getType() + " is not a valid type of a tag");
         }
-        sent.computeIfAbsent(tag.getType(), name -> new RangerTagDef(name, "nyala"));
+        requestedDefinitions.computeIfAbsent(
+            tag.getType(), name -> new RangerTagDef(name, "nyala"));
       }
     }
-    for (RangerTagDef definition : sent.values()) {
+    for (RangerTagDef definition : requestedDefinitions.values()) {
       if (definition.getName() != null
           && Tables.TAG_DEFINITIONS.byName(connection, "", definition.getName()).isEmpty()) {
         versionedObjects.create(connection, Tables.TAG_DEFINITIONS, definition, user);
@@ -232,9 +236,10 @@ public final class Tags {
       throw PolicyAdminException.invalid(
           "serviceResources: resourceElements or a guid is required");
     }
-    Optional<TaggedResource> known = Tables.TAGGED_RESOURCES.byGuid(connection, resource.getGuid());
+    Optional<TaggedResource> existing =
+        Tables.TAGGED_RESOURCES.byGuid(connection, resource.getGuid());
     return Optional.of(
-        known.orElseThrow(
+        existing.orElseThrow(
             () ->
                 PolicyAdminException.invalid(
                     "serviceResources: the resource " + resource.getGuid() + " does not exist")));

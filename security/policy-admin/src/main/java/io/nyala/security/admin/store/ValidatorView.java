@@ -52,15 +52,15 @@ final class ValidatorView {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  private Object invoke(Method asked, Object[] arguments) throws Throwable {
+  private Object invoke(Method interfaceMethod, Object[] arguments) throws Throwable {
     try {
       return ValidatorView.class
-          .getMethod(asked.getName(), asked.getParameterTypes())
+          .getMethod(interfaceMethod.getName(), interfaceMethod.getParameterTypes())
           .invoke(this, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     } catch (NoSuchMethodException e) {
-      throw new UnsupportedOperationException(asked.getName(), e);
+      throw new UnsupportedOperationException(interfaceMethod.getName(), e);
     }
   }
 
@@ -123,24 +123,24 @@ final class ValidatorView {
 
   public @Nullable Long getPolicyId(Long service, String name, Long zone) throws SQLException {
     RangerService owner = getService(service);
-    RangerSecurityZone within = getSecurityZone(zone);
+    RangerSecurityZone policyZone = getSecurityZone(zone);
     return owner == null
         ? null
         : Tables.POLICIES
             .byName(
                 connection,
                 owner.getName(),
-                Tables.policyKey(within == null ? null : within.getName(), name))
+                Tables.policyKey(policyZone == null ? null : policyZone.getName(), name))
             .map(RangerPolicy::getId)
             .orElse(null);
   }
 
   public List<RangerPolicy> getPoliciesByResourceSignature(
       String service, String signature, Boolean enabled) throws SQLException {
-    List<RangerPolicy> same =
+    List<RangerPolicy> matchingPolicies =
         new ArrayList<>(Tables.POLICIES.bySignature(connection, service, signature));
-    same.removeIf(policy -> !enabled.equals(policy.getIsEnabled()));
-    return same;
+    matchingPolicies.removeIf(policy -> !enabled.equals(policy.getIsEnabled()));
+    return matchingPolicies;
   }
 
   public @Nullable RangerSecurityZone getSecurityZone(Long id) throws SQLException {

@@ -90,6 +90,6 @@ record VersionedObjects(InstantSource clock) {
         action,
         object.getUpdatedBy(),
         object.getUpdateTime().toInstant().toEpochMilli(),
-        table.json(object));
+        table.toJson(object));
   }
 }

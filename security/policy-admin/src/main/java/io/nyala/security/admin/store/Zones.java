@@ -94,10 +94,10 @@ public final class Zones {
           }
           zone.setId(id);
           validate(connection, zone, RangerValidator.Action.UPDATE);
-          Set<String> left = servicesOf(old);
-          left.removeAll(servicesOf(zone));
+          Set<String> removedServices = servicesOf(old);
+          removedServices.removeAll(servicesOf(zone));
           for (RangerPolicy policy : policiesOf(connection, old)) {
-            if (left.contains(policy.getService())) {
+            if (removedServices.contains(policy.getService())) {
               throw PolicyAdminException.invalid(
                   "services: "
                       + policy.getService()
@@ -105,7 +105,7 @@ public final class Zones {
             }
           }
           versionedObjects.update(connection, Tables.ZONES, zone, old, user);
-          incrementVersions(connection, left, zone);
+          incrementVersions(connection, removedServices, zone);
           return zone;
         });
   }
@@ -140,9 +140,10 @@ public final class Zones {
   }
 
   private void incrementVersions(
-      Connection connection, Collection<String> more, RangerSecurityZone zone) throws SQLException {
+      Connection connection, Collection<String> additionalServices, RangerSecurityZone zone)
+      throws SQLException {
     Set<String> changed = servicesOf(zone);
-    changed.addAll(more);
+    changed.addAll(additionalServices);
     for (String name : changed) {
       services.incrementVersion(connection, Services.require(connection, name), Change.SERVICE);
     }
@@ -156,8 +157,10 @@ public final class Zones {
           "name: must have 1 to 255 letters, digits, spaces, _ . or -");
     }
     ServiceStore view = ValidatorView.of(ServiceStore.class, connection, definitions);
-    SecurityZoneStore others = ValidatorView.of(SecurityZoneStore.class, connection, definitions);
-    ValidatorView.run(() -> new RangerSecurityZoneValidator(view, others).validate(zone, action));
+    SecurityZoneStore zoneStore =
+        ValidatorView.of(SecurityZoneStore.class, connection, definitions);
+    ValidatorView.run(
+        () -> new RangerSecurityZoneValidator(view, zoneStore).validate(zone, action));
     for (RangerSecurityZoneService part : zone.getServices().values()) {
       if (part.getResources().stream().anyMatch(Map::isEmpty)) {
         throw PolicyAdminException.invalid("services: a resource of the zone has no names");
@@ -186,7 +189,7 @@ public final class Zones {
   }
 
   private List<String> matchingZones(
-      String service, Map<String, Object> resource, Predicate<MatchType> wanted) {
+      String service, Map<String, Object> resource, Predicate<MatchType> isAcceptedMatch) {
     return store.read(
         connection -> {
           RangerService owner = Services.require(connection, service);
@@ -198,7 +201,7 @@ public final class Zones {
                 && part.getResources().stream()
                     .filter(Objects::nonNull)
                     .map(each -> match(definition, each, resource))
-                    .anyMatch(wanted)) {
+                    .anyMatch(isAcceptedMatch)) {
               names.add(zone.getName());
             }
           }
@@ -207,9 +210,11 @@ public final class Zones {
   }
 
   private static MatchType match(
-      RangerServiceDef definition, Map<String, List<String>> held, Map<String, Object> resource) {
+      RangerServiceDef definition,
+      Map<String, List<String>> zoneResource,
+      Map<String, Object> resource) {
     Map<String, RangerPolicyResource> resources = new HashMap<>();
-    held.forEach(
+    zoneResource.forEach(
         (kind, names) -> resources.put(kind, new RangerPolicyResource(names, false, true)));
     return ResourceMatch.of(definition, RangerPolicy.POLICY_TYPE_ACCESS, resources, resource);
   }
