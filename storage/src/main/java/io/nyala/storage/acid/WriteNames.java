@@ -11,32 +11,32 @@ public final class WriteNames {
   public static final int MAX_NUMBER = 4095;
 
   /**
-   * Name of the file, with the content {@code 2}, that each directory of a full ACID write
-   * contains.
+   * Name of the marker file in each write directory of a full ACID table. The file contains the
+   * format version, {@code 2}.
    */
   public static final String VERSION_FILE = "_orc_acid_version";
 
   /** Name of the file that records whether a compaction made a base. */
   public static final String METADATA_FILE = "_metadata_acid";
 
-  /** Version 1 of the format of {@code bucketid}; it stands in the three highest bits. */
+  /** The format version (1) of {@code bucketid}, which is stored in the three highest bits. */
   private static final int BUCKET_VERSION = 1 << 29;
 
   private static final int BUCKET_SHIFT = 16;
 
   private WriteNames() {}
 
-  /** Returns the directory of rows that replace all earlier ones. */
+  /** Returns the name of a base directory, whose rows replace all earlier rows. */
   public static String base(long writeId) {
     return String.format(Locale.ROOT, "base_%07d", writeId);
   }
 
-  /** Returns the directory of inserted rows. */
+  /** Returns the name of a directory of inserted rows. */
   public static String delta(long writeId, int statement) {
     return String.format(Locale.ROOT, "delta_%07d_%07d_%04d", writeId, writeId, statement);
   }
 
-  /** Returns the directory of the keys of deleted rows. */
+  /** Returns the name of a directory with the keys of deleted rows. */
   public static String deleteDelta(long writeId, int statement) {
     return "delete_" + delta(writeId, statement);
   }

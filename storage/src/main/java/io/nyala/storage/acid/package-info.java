@@ -2,7 +2,7 @@
  * The transactional tables of Hive: which of their directories, files and rows one reader sees.
  *
  * <p>Each write of such a table has a write id and a directory of its own, and no file is ever
- * changed. A DELETE writes the keys of the deleted rows into a directory of another kind.
+ * changed. A DELETE writes the keys of the deleted rows into a "delete delta" directory.
  * Compactions merge directories. A reader chooses directories by the write ids that were committed
  * when it began. Read {@link io.nyala.storage.acid.VisibleDirectories} first, then {@link
  * io.nyala.storage.acid.VisibleRows}.

@@ -8,14 +8,15 @@ import java.util.GregorianCalendar;
 import java.util.TimeZone;
 
 /**
- * The local time that {@link java.util.Date} shows in a time zone. It differs from {@link
- * java.time} in two ways: dates before 1582 are in the Julian calendar, and local mean times before
- * 1900 are ignored. Old versions of Hive and Spark wrote timestamps in this way. Not thread-safe.
+ * Computes local times in a time zone as {@link java.util.Date} does. The result differs from
+ * {@link java.time} in two ways: dates before 1582 are in the Julian calendar, and local mean times
+ * before 1900 are ignored. Old versions of Hive and Spark wrote timestamps in this way. Not
+ * thread-safe.
  */
 public final class LegacyLocalTime {
   /**
-   * From this moment on {@link java.util.Date} and {@link java.time} agree: 1900-01-01 has ended in
-   * every time zone.
+   * The epoch second from which {@link java.util.Date} and {@link java.time} agree. At this
+   * instant, 1900-01-01 has ended in every time zone.
    */
   private static final long CALENDARS_AGREE_FROM =
       LocalDateTime.of(1900, 1, 2, 0, 0).toEpochSecond(ZoneOffset.UTC);

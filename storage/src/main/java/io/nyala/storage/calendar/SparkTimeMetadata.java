@@ -8,9 +8,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Spark records in Parquet and Avro files about the calendar of their times, interpreted like
- * Spark's {@code DataSourceUtils}. Spark 2 wrote dates before 1582 in the Julian calendar; later
- * versions do so on request.
+ * The calendar of the dates and timestamps in a Parquet or Avro file that Spark wrote. It is
+ * derived from the file's metadata, as in Spark's {@code DataSourceUtils}. Spark 2 wrote dates
+ * before 1582 in the Julian calendar; later versions do so on request.
  *
  * @param julianDates whether dates and timestamps are in the Julian calendar before 1582
  * @param julianInt96 whether Parquet's INT96 timestamps are in the Julian calendar before 1582

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns rows of one column of a stripe or row group, in ascending order only. Used by one thread
- * at a time; another thread may continue after a safe hand-over.
+ * Returns rows of one column of a stripe or row group, in ascending row order only. Used by one
+ * thread at a time; another thread may continue after a safe hand-over.
  */
 public interface ColumnRows {
   /**
@@ -78,8 +78,8 @@ public interface ColumnRows {
 
   /**
    * Decodes the whole column and caches it when its first row is requested, if the column is
-   * requested often enough. Well compressed texts may turn out much larger than estimated. Decoding
-   * then stops, because no memory was reserved for them, and the column is not cached.
+   * requested often enough. Highly compressed strings may be much larger than estimated. Decoding
+   * then stops, because no memory was reserved for the excess, and the column is not cached.
    */
   final class CachingColumn implements ColumnRows {
     private static final int MAX_SIZE_TO_ESTIMATE_RATIO = 3;
@@ -138,8 +138,8 @@ public interface ColumnRows {
     }
 
     /**
-     * Asks the decoder, because the decision to cache the column is made only when its first row is
-     * requested.
+     * Returns the decoder's answer, because the decision to cache the column is made only when its
+     * first row is requested.
      */
     @Override
     public boolean isSelective() {

@@ -27,7 +27,7 @@ public final class PackedColumn {
   @SuppressWarnings("ReferenceEquality") // pages may share one dictionary object
   public PackedColumn(List<PackedPage> pages) {
     this.pages = List.copyOf(pages);
-    long sum = 64;
+    long sum = 64; // Approximate size of this object and its list.
     BytesVector dictionary = null;
     for (PackedPage page : pages) {
       sum += page.bytes() + 8;
@@ -80,7 +80,7 @@ public final class PackedColumn {
   }
 
   /**
-   * Returns some of the rows.
+   * Returns the selected rows.
    *
    * @param rows positions relative to {@code from}, all in the same page, of which the first {@code
    *     wanted} are read

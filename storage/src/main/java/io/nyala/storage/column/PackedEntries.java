@@ -7,10 +7,10 @@ import io.nyala.spi.vector.VectorSizes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Strings as entry numbers of a dictionary that all pages of a column share.
+ * A page of dictionary-encoded strings. All pages of a column share the dictionary.
  *
- * @param low lowest eight bits of each number
- * @param high next eight bits of each number; null if all are 0
+ * @param low lowest eight bits of each row's dictionary index
+ * @param high next eight bits of each index; null if all are 0
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record PackedEntries(BytesVector dictionary, byte[] low, byte @Nullable [] high)

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers stored as their difference to the smallest one of the page, in one, two, four or eight
- * bytes each.
+ * A page of integers that are stored as differences from the page's minimum, in one, two, four or
+ * eight bytes each.
  */
 final class PackedNumbers implements PackedPage {
   private final long minimum;

@@ -1,14 +1,14 @@
 package io.nyala.storage.column;
 
 /**
- * Numbers from 0 to some limit, stored with the smallest sufficient number of bytes each.
- * Immutable.
+ * An array of unsigned integers, stored with the smallest width (1, 2, 4 or 8 bytes) that fits all
+ * of them. Immutable.
  */
 sealed interface SmallNumbers {
   /**
    * Stores numbers.
    *
-   * @param least is subtracted from each number
+   * @param least the base value, which is subtracted from each number
    * @param range largest difference between a number and {@code least}, unsigned
    */
   static SmallNumbers of(long[] values, int size, long least, long range) {

@@ -61,8 +61,9 @@ public final class VectorPieces {
   }
 
   /**
-   * Returns the dictionary that fits all pieces: they have the same entries, and the NULL entry is
-   * included if one of them uses it.
+   * Returns a dictionary that is valid for all pieces, or null if there is none. The dictionaries
+   * of the pieces must share their entries and may differ only by a trailing NULL entry, so the
+   * largest is returned.
    */
   private static @Nullable FlatVector commonDictionary(List<Vector> pieces) {
     BytesVector common = null;

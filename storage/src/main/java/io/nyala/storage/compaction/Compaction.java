@@ -28,16 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles one request of the queue:
+ * Executes one request from the metastore's compaction queue:
  *
  * <ol>
- *   <li>opens a transaction, locks the partition and asks which writes are closed;
- *   <li>plans, and records the plan's highest write id in the request;
+ *   <li>opens a transaction, locks the partition and reads which writes are committed or aborted;
+ *   <li>plans the compaction, and records the plan's highest write id in the request;
  *   <li>writes the results, checks that the transaction is still open, and renames them;
- *   <li>commits, and only then passes the request on to the cleaner.
+ *   <li>commits, and only then passes the request on to the metastore's cleaner, which deletes the
+ *       replaced directories.
  * </ol>
  *
- * <p>One thread calls {@link #run}; others may call {@link #heartbeat} and {@link #cancel}.
+ * <p>One thread calls {@link #run}; other threads may call {@link #heartbeat} and {@link #cancel}.
  */
 final class Compaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
@@ -50,7 +51,10 @@ final class Compaction {
   private final CancellationToken cancellation = new CancellationToken();
   private volatile @Nullable CompactionTransaction transaction;
 
-  /** What a failure must delete. Null once a commit may have reached the metastore. */
+  /**
+   * The output that must be deleted if the compaction fails. Null once a commit may have reached
+   * the metastore.
+   */
   private @Nullable CompactionOutput uncommitted;
 
   Compaction(CompactionServices services, CompactionInfoStruct request, MemoryContext memory) {
@@ -102,7 +106,8 @@ final class Compaction {
     open.lock(name, request.getPartitionname());
     Table before = services.catalog().load(name);
     VisibleWrites committed = open.writes(name);
-    // read after the writes, so that the table has all columns that their files have
+    // Loads the table again after the list of writes was read, so that its schema includes every
+    // column that those writes have stored.
     Table stored = services.catalog().load(name);
     if (before == null || stored == null || before.getId() != stored.getId()) {
       return Optional.of("The table was dropped");
@@ -141,7 +146,8 @@ final class Compaction {
             memory,
             cancellation);
     boolean major = request.getType() == CompactionType.MAJOR;
-    // the initiator names no partition for aborted writes whose partitions it does not know
+    // The metastore's initiator sends a request without a partition if it does not know which
+    // partitions an aborted write touched. Such a request only needs cleaning.
     CompactionPlan plan =
         table.isPartitioned() && !request.isSetPartitionname()
             ? CompactionPlan.cleaning(directory, committed)
@@ -150,13 +156,15 @@ final class Compaction {
       return Optional.of("There is nothing to compact");
     }
     request.setHighestWriteId(plan.highestWriteId());
-    request.setRunas(owner.get()); // the cleaner deletes as this user, and fails without one
+    // The cleaner deletes files as this user, and fails if no user is set.
+    request.setRunas(owner.get());
     queue.begin(request, open.id());
     if (plan.action() != Action.CLEAN) {
       CompactionOutput output = new CompactionOutput(context, plan, open.id());
       uncommitted = output;
       output.write();
-      // had the transaction ended, the cleaner could have deleted inputs before they were listed
+      // Verifies that the transaction is still open. If it had ended, the cleaner could have
+      // deleted input files before they were listed, and the output would lack rows.
       open.heartbeat();
       output.publish();
     }
@@ -184,7 +192,8 @@ final class Compaction {
       if (!services.hdfs().isImpersonating() || table.owner().isEmpty()) {
         throw e;
       }
-      // under impersonation the service's user may have no access to the parent directories
+      // With impersonation, the service user may lack access to the parent directories. Retries as
+      // the owner of the table.
       status = as(table.owner()).statusOrNull(directory);
     }
     return Optional.ofNullable(status).map(FileStatus::getOwner);
@@ -205,7 +214,8 @@ final class Compaction {
     if (open != null) {
       attempt("abort its transaction", open::abort);
     }
-    // messages of libraries may quote values of rows
+    // Records only the class name of other exceptions, because the message of a library may contain
+    // row values.
     queue.markFailed(
         request,
         cause instanceof NyalaException
@@ -238,7 +248,9 @@ final class Compaction {
     }
   }
 
-  /** Stops the compaction unless it is committing. It then fails with this reason. */
+  /**
+   * Stops the compaction unless it is committing. The compaction then fails with the given reason.
+   */
   void cancel(String reason) {
     cancellation.cancel(new NyalaException(ErrorCode.CANCELED, reason));
   }

@@ -17,7 +17,7 @@ import java.util.Map;
  *
  * @param storage the format of the partition's files
  * @param hdfs acts as the user who reads and writes the files
- * @param memory its limit is the memory of this compaction
+ * @param memory the memory account of this compaction, with its limit
  */
 record CompactionContext(
     TableSnapshot table,
@@ -37,7 +37,10 @@ record CompactionContext(
         });
   }
 
-  /** Returns the table's parameters that concern single files. */
+  /**
+   * Returns the table's parameters without those that mark it as transactional, for the writers of
+   * single files.
+   */
   Map<String, String> fileParameters() {
     Map<String, String> parameters = new HashMap<>(table.parameters());
     parameters.remove("transactional");

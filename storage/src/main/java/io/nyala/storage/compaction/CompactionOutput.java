@@ -16,11 +16,12 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.common.ValidTxnList;
 
 /**
- * Writes the directories of one compaction, and gives them their names.
+ * Writes the output directories of one compaction, and renames them to their final names.
  *
- * <p>The name of a result makes it invisible until the compaction's transaction is committed. But
- * the metastore forgets an aborted transaction in the end, which then counts as committed. So the
- * results are written into a hidden directory, and renamed only when they are complete.
+ * <p>A final name contains the id of the compaction's transaction, so readers ignore the directory
+ * until that transaction commits. This protection is not enough: the metastore eventually deletes
+ * its record of an aborted transaction, and readers then treat the transaction as committed. The
+ * output is therefore written into a hidden directory and renamed only when it is complete.
  */
 final class CompactionOutput {
   private static final String STAGING = "_tmp.nyala-compaction-";
@@ -69,12 +70,15 @@ final class CompactionOutput {
     }
   }
 
-  /** Returns where a file of a result is written. */
+  /** Returns the staging path of a file in the output directory of the given kind. */
   Path file(Kind kind, String name) {
     return new Path(staged(kind), name);
   }
 
-  /** Writes a small file into a result, which also creates the directory of an empty result. */
+  /**
+   * Writes a marker file into an output directory. This also creates the directory if the output
+   * has no rows.
+   */
   void writeMarker(Kind kind, String name, String content) throws IOException {
     Path path = file(kind, name);
     try (OutputStream out = hdfs.fileSystem(path).create(path, false)) {
@@ -94,7 +98,10 @@ final class CompactionOutput {
     }
   }
 
-  /** Uses a name that Hive cannot mistake for a write when it lists a table recursively. */
+  /**
+   * Returns the staging directory for one kind of output. Hive cannot mistake its name for that of
+   * a write directory when it lists a table recursively.
+   */
   private Path staged(Kind kind) {
     return new Path(staging, kind == Kind.DELETE_DELTA ? "keys" : "rows");
   }
@@ -103,7 +110,10 @@ final class CompactionOutput {
     return new Path(plan.directory(), plan.name(kind, transaction));
   }
 
-  /** Gives the results their names. They become visible with the commit of the transaction. */
+  /**
+   * Renames the output directories to their final names. They become visible with the commit of the
+   * transaction.
+   */
   void publish() {
     Content content = context.files().content(plan.directory());
     if (content != null) {

@@ -23,9 +23,9 @@ import org.apache.hadoop.hive.common.ValidWriteIdList.RangeResponse;
 /**
  * What one compaction does in the directory of a table or partition.
  *
- * <p>After the compaction the metastore forgets which writes up to {@link #highestWriteId} were
- * aborted, so that they count as committed. A plan therefore leaves no row of such a write in a
- * directory that readers still choose.
+ * <p>After the compaction, the metastore deletes its records of the aborted writes up to {@link
+ * #highestWriteId}. Readers then treat these writes as committed. A plan must therefore leave no
+ * row of an aborted write in a directory that readers still use.
  *
  * @param visible the writes that are merged; none of them is open
  * @param inputs the directories that are merged
@@ -50,7 +50,7 @@ record CompactionPlan(
   /**
    * Plans a compaction.
    *
-   * @param committed what the compaction's transaction sees
+   * @param committed the writes that are visible to the compaction's transaction
    */
   static CompactionPlan of(
       TransactionalFiles files, Path directory, VisibleWrites committed, boolean major) {
@@ -68,7 +68,8 @@ record CompactionPlan(
     List<DataFile> originals = chosen.base().isPresent() ? List.of() : content.files();
     List<WriteDirectory> all = new ArrayList<>(chosen.base().stream().toList());
     all.addAll(chosen.deltas());
-    // a minor compaction of one such directory would give a second directory of the same range
+    // If one delta already spans all writes, a minor compaction would create a second directory
+    // with the same range. Its aborted rows can only be removed by a major compaction.
     boolean merged = chosen.deltas().stream().anyMatch(delta -> spansAll(delta, chosen.deltas()));
     boolean hasAborted = chosen.deltas().stream().anyMatch(d -> hasAbortedRows(d, visible));
     if (major ? !originals.isEmpty() || !chosen.deltas().isEmpty() : merged && hasAborted) {
@@ -83,7 +84,10 @@ record CompactionPlan(
     return withoutOutput(leftovers ? Action.CLEAN : Action.NOTHING, directory, visible);
   }
 
-  /** Plans the removal of aborted writes that did not tell the metastore their partitions. */
+  /**
+   * Plans the removal of aborted writes for which the metastore has no record of the affected
+   * partitions.
+   */
   static CompactionPlan cleaning(Path directory, VisibleWrites committed) {
     long highest = lastClosed(committed.writes());
     return withoutOutput(
@@ -95,8 +99,9 @@ record CompactionPlan(
   }
 
   /**
-   * Checks that no directory belongs to a compaction whose end these transactions do not know. Of
-   * two results with the same range, Hive's readers may read both.
+   * Checks that no directory was written by a compaction that is neither committed nor aborted
+   * according to {@code transactions}. If two compactions wrote directories for the same range of
+   * writes, Hive's readers might read both.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -123,8 +128,9 @@ record CompactionPlan(
   }
 
   /**
-   * Lowers a limit until no directory has writes on both sides of it. A streaming client puts
-   * several writes into one file, which can only be replaced as a whole.
+   * Lowers the highest write id to compact until no directory contains writes both up to and above
+   * that id. A streaming client puts several writes into one file, which can only be replaced as a
+   * whole.
    */
   private static long belowSharedDirectories(Content content, long limit) {
     long highest = limit;
@@ -141,8 +147,8 @@ record CompactionPlan(
   }
 
   /**
-   * Returns whether a directory is a committed base after the limit. The directories before it may
-   * be partly deleted, and no new reader needs them.
+   * Returns whether a directory is a committed base with a write id above {@code highest}. Such a
+   * base supersedes the earlier directories, which the cleaner may already have partly deleted.
    */
   private static boolean replaces(WriteDirectory write, long highest, VisibleWrites committed) {
     return write.kind() == Kind.BASE

@@ -27,7 +27,7 @@ public final class CompactionQueue {
   /** State of a request that a worker has taken. */
   public static final String WORKING = "working";
 
-  /** The metastore's metrics count workers by their versions. */
+  /** The version string that is sent to the metastore, whose metrics group workers by version. */
   private static final String VERSION = "nyala";
 
   private final MetastoreClient client;
@@ -54,7 +54,7 @@ public final class CompactionQueue {
             table.database(), table.table(), major ? CompactionType.MAJOR : CompactionType.MINOR);
     request.setPartitionname(partition.isEmpty() ? null : partition);
     request.setPoolName(stored(pool));
-    // Hive's SHOW COMPACTIONS tells requests of users by this ending
+    // Hive's SHOW COMPACTIONS recognizes manual requests by the suffix "-manual".
     request.setInitiatorId(coordinator + "-manual");
     request.setInitiatorVersion(VERSION);
     return client.change("compaction of " + table, c -> c.compact2(request));
@@ -73,7 +73,7 @@ public final class CompactionQueue {
   public Optional<ShowCompactResponseElement> find(long id) {
     ShowCompactRequest request = new ShowCompactRequest();
     request.setId(id);
-    // the metastore of Hive 3.1 ignores the condition
+    // Filters the result again, because the metastore of Hive 3.1 ignores the id in the request.
     return list(request).stream().filter(found -> found.getId() == id).findFirst();
   }
 
@@ -91,7 +91,7 @@ public final class CompactionQueue {
         "next compaction", c -> Optional.ofNullable(c.find_next_compact2(request).getCi()));
   }
 
-  /** Returns the requests that the metastore counts as being in the hands of a worker. */
+  /** Returns the requests that the metastore lists as assigned to the given worker. */
   List<CompactionInfoStruct> takenBy(String worker) {
     return list().stream()
         .filter(found -> WORKING.equals(found.getState()) && worker.equals(found.getWorkerid()))
@@ -103,14 +103,17 @@ public final class CompactionQueue {
   }
 
   /**
-   * Records the request's transaction, highest write id and user. The metastore then remembers an
-   * abort of the transaction until the cleaner has deleted its directories.
+   * Records the request's transaction, highest write id and user. If the transaction is aborted,
+   * the metastore then keeps the record of the abort until its cleaner has deleted the
+   * transaction's directories.
    */
   void begin(CompactionInfoStruct request, long transaction) {
     change(c -> c.update_compactor_state(request, transaction));
   }
 
-  /** Passes a request on to the cleaner. */
+  /**
+   * Marks a request as compacted, so that the metastore's cleaner deletes the replaced directories.
+   */
   void markCompacted(CompactionInfoStruct request) {
     change(c -> c.mark_compacted(request));
   }

@@ -30,8 +30,9 @@ import org.apache.hadoop.hive.metastore.txn.TxnCommonUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metastore's transaction of one compaction. While it is open, the cleaner deletes no input and
- * the results are invisible. Thread-safe; blocks on the metastore.
+ * The metastore's transaction of one compaction. While it is open, the metastore's cleaner does not
+ * delete the compaction's input, and readers ignore the compaction's output. Thread-safe; blocks on
+ * the metastore.
  */
 final class CompactionTransaction {
   private static final String AGENT = "nyala compaction";
@@ -58,8 +59,8 @@ final class CompactionTransaction {
   }
 
   /**
-   * Takes the lock of a reader, which keeps DROP and overwrites away. Waits until the lock is free
-   * or the thread is interrupted.
+   * Acquires a shared read lock, which blocks DROP and overwrites. Waits until the lock is free or
+   * the thread is interrupted.
    */
   void lock(TableName table, @Nullable String partition) {
     LockComponent component =
@@ -95,9 +96,9 @@ final class CompactionTransaction {
   }
 
   /**
-   * Returns the writes of the transactions before this one. Later transactions count as open: a
-   * reader that sees this transaction must also see all writes in its results. This transaction
-   * counts as open too, so that its results are never taken for input.
+   * Returns the writes of the transactions before this one. Later transactions are reported as
+   * open, because a reader that sees this transaction must also see all writes in its output. This
+   * transaction is reported as open too, so that its own output is never used as input.
    */
   VisibleWrites writes(TableName table) {
     GetOpenTxnsRequest open = new GetOpenTxnsRequest();
@@ -116,7 +117,8 @@ final class CompactionTransaction {
   }
 
   private ValidTxnList upToThis(GetOpenTxnsResponse response) {
-    // the ids ascend, and bit i tells whether the transaction at position i is aborted
+    // The ids in the response are sorted. Bit i of abortedBits is set if the transaction at
+    // position i is aborted.
     long[] invalid =
         response.getOpen_txns().stream().mapToLong(Long::longValue).filter(t -> t <= id).toArray();
     BitSet aborted = BitSet.valueOf(response.getAbortedBits()).get(0, invalid.length);
@@ -131,7 +133,7 @@ final class CompactionTransaction {
   /**
    * Keeps the transaction and its lock from timing out.
    *
-   * @throws NyalaException also if the transaction is not open any more
+   * @throws NyalaException if the call fails or the transaction is no longer open
    */
   void heartbeat() {
     HeartbeatRequest request = new HeartbeatRequest();
@@ -144,7 +146,10 @@ final class CompactionTransaction {
         });
   }
 
-  /** Commits. The call is repeated if its answer is lost: a second commit is no error. */
+  /**
+   * Commits. The call is retried if its response is lost, which is safe because the metastore
+   * accepts a repeated commit.
+   */
   void commit() {
     client.read(
         "commit of transaction " + id,

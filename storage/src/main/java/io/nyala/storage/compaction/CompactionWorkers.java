@@ -25,13 +25,19 @@ public final class CompactionWorkers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionWorkers.class);
   private static final String STOPPED = "The coordinator was stopped during the compaction";
 
-  /** Much less than {@code hive.txn.timeout}, which is 300 seconds by default. */
+  /**
+   * Interval between transaction heartbeats. It must be much shorter than {@code hive.txn.timeout},
+   * which is 300 seconds by default.
+   */
   private static final long HEARTBEAT_SECONDS = 20;
 
-  /** Time that stopped compactions get to delete their files and to tell the metastore. */
+  /**
+   * Time that stopped compactions get to delete their files and to report their failure to the
+   * metastore.
+   */
   private static final long STOP_SECONDS = 10;
 
-  /** All compactions together may take one of so many parts of the heap. */
+  /** All compactions together may use the maximum heap size divided by this number. */
   private static final int HEAP_SHARE = 4;
 
   private final CompactionServices services;
@@ -66,7 +72,8 @@ public final class CompactionWorkers implements AutoCloseable {
     }
     pool = config.pool();
     for (int i = 1; i <= config.threads(); i++) {
-      // a metastore that starts takes back the requests of workers whose ids begin with its host
+      // The id must not begin with the host name: when a metastore starts, it revokes the requests
+      // of all workers whose ids begin with its own host name.
       String worker = "nyala@" + services.coordinator() + "-" + i;
       threads.add(start("compaction-" + i, () -> work(worker, config, accounts)));
     }
@@ -93,7 +100,8 @@ public final class CompactionWorkers implements AutoCloseable {
 
   private void work(String worker, CompactionConfig config, LongFunction<MemoryContext> accounts) {
     long heap = Runtime.getRuntime().maxMemory() / HEAP_SHARE / config.threads();
-    // after a restart or a lost answer the queue may count a request as taken by this worker
+    // After a restart or a lost response, the queue may list a request as assigned to this worker
+    // although the worker is not running it.
     boolean inDoubt = true;
     boolean reported = false;
     while (!isClosed() && !unsupported.get()) {

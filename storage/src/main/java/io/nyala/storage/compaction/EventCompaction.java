@@ -24,15 +24,21 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts a table with updates, one bucket after the other. Every row keeps its key and the number
- * of its file, because later deletes name the key in a file of this number. If a bucket has more
- * files than can be open at a time, the smallest are merged into scratch files first.
+ * Compacts a full ACID table, one bucket at a time. Its ORC files contain events: inserted rows, or
+ * keys of deleted rows. Every row keeps its key and stays in a file with the same bucket number,
+ * because later deletes store the key in a delete file with that number. If a bucket has more files
+ * than can be open at a time, the smallest are merged into scratch files first.
  */
 final class EventCompaction {
-  /** The most files with rows, and the most with deletes, that are open at a time. */
+  /**
+   * Maximum number of open files. The limit applies separately to row files and to delete files.
+   */
   static final int MAX_OPEN_FILES = 16;
 
-  /** The writer, the readers of rows and the readers of deletes share the memory in quarters. */
+  /**
+   * The memory limit is divided by this number. The writer, the readers of rows and the readers of
+   * deletes each get one share.
+   */
   private static final int SHARES = 4;
 
   private final CompactionContext context;
@@ -91,7 +97,9 @@ final class EventCompaction {
       if (file.length() > 0) {
         EventFile events = inspect(new Path(file.path()), file.length(), keys, false);
         if (events.keys() != null && !plan.visible().writes().isWriteIdValid(keys.writeId())) {
-          // a compaction has named the directory while the table was insert-only
+          // The file has no row keys, so its rows would get the last write id in the directory's
+          // name. That write can be aborted if a compaction created the directory while the table
+          // was insert-only.
           throw new NyalaException(
               ErrorCode.STALE_SNAPSHOT,
               "The rows of "
@@ -131,7 +139,8 @@ final class EventCompaction {
   private void compact(String name, Bucket bucket) throws IOException {
     bucket.rows().removeIf(file -> file.rows() == 0);
     bucket.deletes().removeIf(file -> file.rows() == 0);
-    // old dates keep their bytes, and their meaning for readers that know only one calendar
+    // Keeps the hybrid Julian/Gregorian calendar if all inputs use it. Old dates are then copied
+    // unchanged, which matters for readers that do not convert between calendars.
     boolean proleptic = !bucket.rows().stream().allMatch(EventFile::hybrid);
     List<EventFile> rows = reduce(bucket.rows(), proleptic);
     List<EventFile> deletes = reduce(bucket.deletes(), proleptic);

@@ -20,8 +20,9 @@ import org.apache.orc.TypeDescription;
 import org.apache.orc.TypeDescription.RowBatchVersion;
 
 /**
- * Reads the events of one file in batches, and points to one of them. Rows of a file without keys
- * get their keys here. Checks that the keys ascend, because a merge of unsorted files would miss
+ * A cursor over the events (inserted rows or keys of deleted rows) of one ORC file of a
+ * transactional table. It reads the file in batches, and generates the row keys if the file does
+ * not store them. Checks that the keys ascend, because a merge of unsorted files would miss
  * deletes. Used by one thread.
  */
 final class EventCursor implements Closeable, Comparable<EventCursor> {
@@ -50,12 +51,12 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   private long rowsRead;
   private int position = -1;
 
-  // the key at the position
+  // The row key of the current event.
   private long writeId = Long.MIN_VALUE;
   private long bucket;
   private long rowId;
 
-  // the write that made the event at the position, and whether it is committed
+  // The write id of the current event, and whether that write is committed.
   private long version = -1;
   private boolean committed;
 
@@ -83,7 +84,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     events.size = 0;
   }
 
-  /** Opens a file. The cursor stands before the first event. */
+  /** Opens a file. The cursor is positioned before the first event. */
   static EventCursor open(
       OrcEventFiles orc, EventFile file, boolean proleptic, ValidWriteIdList visible)
       throws IOException {
@@ -105,7 +106,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     return (int) Math.max(1, Math.min(BATCH_ROWS, BATCH_BYTES / rowBytes));
   }
 
-  /** Returns the present batch. It is overwritten when the cursor leaves its last event. */
+  /** Returns the current batch. It is overwritten when the cursor leaves its last event. */
   VectorizedRowBatch batch() {
     return events;
   }
@@ -118,7 +119,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     return position + 1 >= events.size;
   }
 
-  /** Returns the write that inserted the row. */
+  /** Returns the id of the write that inserted the row. */
   long writeId() {
     return writeId;
   }

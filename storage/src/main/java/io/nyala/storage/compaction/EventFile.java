@@ -11,12 +11,13 @@ import org.apache.orc.StripeInformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An input of a merge, with what its footer tells.
+ * An ORC file that a compaction merges, with the information from the file's footer.
  *
- * @param keys the keys of the rows if the file does not store them; null if it must store them
+ * @param keys the values from which row keys are generated; null if the file stores its row keys
  * @param deletes whether the file lists deleted rows
  * @param heapBytes estimated memory of a reader, which holds one stripe and a chunk of each stream
- * @param hybrid whether the values can be copied unchanged into a file with the hybrid calendar
+ * @param hybrid whether the values can be copied unchanged into a file that uses the hybrid
+ *     Julian/Gregorian calendar
  */
 record EventFile(
     Path path,

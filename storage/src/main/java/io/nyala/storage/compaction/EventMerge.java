@@ -12,9 +12,9 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.hadoop.io.IOUtils;
 
 /**
- * Merges files of events that are sorted by key into one such file. It drops the events of aborted
- * writes, and the rows whose keys are in the delete files. The memory does not depend on the number
- * of rows or deletes. Used once, by one thread.
+ * Merges files of events (inserted rows or keys of deleted rows) that are sorted by row key into
+ * one sorted file. It drops the events of aborted writes, and the rows whose keys are in the delete
+ * files. The memory does not depend on the number of rows or deletes. Used once, by one thread.
  */
 final class EventMerge implements Closeable {
   private final PriorityQueue<EventCursor> sources = new PriorityQueue<>();
@@ -49,7 +49,8 @@ final class EventMerge implements Closeable {
         sources.add(first);
       }
     }
-    // the remaining deletes are read too: a key that is out of order would belong to a written row
+    // Reads the remaining deletes to verify their order. A key that is out of order could belong to
+    // a row that has already been written.
     for (EventCursor first = deletes.poll(); first != null; first = deletes.poll()) {
       advanceDeletes(first);
     }
@@ -100,7 +101,10 @@ final class EventMerge implements Closeable {
     return false;
   }
 
-  /** Moves a file that is not in the queue to its next committed delete, and queues it. */
+  /**
+   * Advances a cursor to its next committed delete event and adds the cursor to {@code deletes}.
+   * The cursor must not be in that queue already.
+   */
   private void advanceDeletes(EventCursor cursor) throws IOException {
     while (cursor.advance()) {
       if (cursor.position() == 0) {
@@ -108,7 +112,8 @@ final class EventMerge implements Closeable {
       }
       if (cursor.isCommitted()) {
         if (cursor.writeId() > highestWriteId) {
-          // the base would replace this delete, but not the row
+          // The new base would supersede the delete event but not contain the row that it deletes,
+          // so the row would reappear.
           throw new NyalaException(
               ErrorCode.STALE_SNAPSHOT,
               "A row of write "

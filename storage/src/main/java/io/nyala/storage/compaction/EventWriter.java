@@ -19,8 +19,9 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.Writer;
 
 /**
- * Writes one file of events. It takes the selected rows directly from the batches of the readers,
- * so that no value is copied or converted. Used by one thread.
+ * Writes one ORC file of events (inserted rows or keys of deleted rows). It takes the selected rows
+ * directly from the batches of the readers, so that no value is copied or converted. Used by one
+ * thread.
  */
 final class EventWriter implements Closeable {
   private static final int NANOS_PER_MILLI = 1_000_000;
@@ -40,7 +41,8 @@ final class EventWriter implements Closeable {
    * The properties of a new file.
    *
    * @param deletes whether it lists deleted rows
-   * @param proleptic the calendar in which the readers return dates
+   * @param proleptic whether the input batches hold dates in the proleptic Gregorian calendar
+   *     instead of the hybrid Julian/Gregorian calendar
    * @param heapBytes limit for the writer's buffers
    */
   record Settings(boolean deletes, boolean proleptic, long heapBytes) {}
@@ -74,7 +76,8 @@ final class EventWriter implements Closeable {
   /**
    * Checks that the timestamps of a column can be written. ORC stores the seconds since 1970
    * rounded toward zero, so a time in the last second before 1970 is read one second later. A file
-   * that was written in another time zone can hold such a local time, and a new file cannot.
+   * that was written in another time zone can hold such a local time, but the new file is written
+   * in UTC and cannot.
    *
    * @throws NyalaException NOT_SUPPORTED
    */
@@ -115,7 +118,8 @@ final class EventWriter implements Closeable {
 
   /** Completes the file and returns the number of its events. */
   long finish() throws IOException {
-    // Hive reads the counts of inserts, updates and deletes, and skips a delete delta without any
+    // The value holds the numbers of inserts, updates and deletes. Hive skips a delete delta whose
+    // number of deletes is 0.
     metadata("hive.acid.stats", deletes ? "0,0," + rows : rows + ",0,0");
     metadata("hive.acid.version", "2");
     writer.close();

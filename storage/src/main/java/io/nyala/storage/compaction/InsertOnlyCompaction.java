@@ -44,7 +44,8 @@ import org.apache.hadoop.fs.Path;
 /**
  * Compacts an insert-only table with the readers and writers of queries. The rows of each bucket go
  * into one file. The new file is read again and compared with its inputs, because a format may be
- * unable to store a value that it can read: a loaded text file is an example.
+ * able to read a value that it cannot write. This happens, for example, with text files that LOAD
+ * DATA added.
  */
 final class InsertOnlyCompaction {
   private static final int BATCH_ROWS = 1024;
@@ -100,7 +101,8 @@ final class InsertOnlyCompaction {
     }
     Kind kind = plan.outputs().get(0);
     if (kind == Kind.BASE) {
-      // the mark of Hive 3; Hive's recursive listing finds an empty base by this file
+      // Hive 3 marks a compacted base with this file. The file also ensures that Hive's recursive
+      // listing finds a base without rows.
       output.writeMarker(
           kind,
           WriteNames.METADATA_FILE,
@@ -110,7 +112,8 @@ final class InsertOnlyCompaction {
     }
     for (Map.Entry<Integer, List<Split>> bucket : buckets.entrySet()) {
       for (WrittenFile file : copy(bucket.getValue())) {
-        // the writer chooses the rest of the name, which may have an extension for its codec
+        // Keeps the part of the file name that the writer chose, because it may end with the
+        // extension of the codec.
         String rest = file.fileName().substring(file.fileName().indexOf('.') + 1);
         output.move(
             new Path(file.stagingPath()),
@@ -151,7 +154,10 @@ final class InsertOnlyCompaction {
         OptionalInt.empty());
   }
 
-  /** Returns the format as a query reads it: an Avro table may have its schema in a property. */
+  /**
+   * Returns the storage format for reading. It includes the schema of an Avro table if that is
+   * stored in a table property.
+   */
   private StorageFormat readable() {
     String schema = table.parameters().get(AvroTableSchema.LITERAL);
     return schema == null

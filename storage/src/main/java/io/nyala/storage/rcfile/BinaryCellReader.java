@@ -16,8 +16,8 @@ import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
 /**
  * Decodes the values of LazyBinaryColumnarSerDe; Hive's {@code LazyBinarySerDe} defines the bytes.
- * A value without bytes is NULL. Strings and nested values have their length before them only
- * inside another value. Not thread-safe.
+ * A value without bytes is NULL. Strings and nested values have a length prefix only if they are
+ * part of another value. Not thread-safe.
  */
 final class BinaryCellReader {
   /**
@@ -43,7 +43,7 @@ final class BinaryCellReader {
   /**
    * Decodes a column.
    *
-   * @throws DamagedRecordException if some bytes are no value of the type
+   * @throws DamagedRecordException if the bytes are not a valid value of the type
    */
   Vector read(DataType type, byte[] data, int[] starts, int[] lengths) {
     FlatVectorBuilder to = new FlatVectorBuilder(type, starts.length);
@@ -97,7 +97,7 @@ final class BinaryCellReader {
     }
   }
 
-  /** Decodes a value inside another one. */
+  /** Decodes an element, key, field or member of a nested value. */
   private void decodePart(DataType type, boolean present, FlatVectorBuilder to, int row) {
     if (!present) {
       to.setNull(row);
@@ -148,7 +148,7 @@ final class BinaryCellReader {
     to.set(row, time);
   }
 
-  /** Reverses a number of nine digits, counting leading zeros. */
+  /** Reverses the decimal digits of a number that is padded with leading zeros to nine digits. */
   static int reverseDigits(int number) {
     int rest = number;
     int reversed = 0;

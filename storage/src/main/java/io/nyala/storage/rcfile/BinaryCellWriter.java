@@ -55,7 +55,8 @@ final class BinaryCellWriter {
   /**
    * Encodes a value that is not NULL.
    *
-   * @param inner whether the value is inside another one, where it needs its length
+   * @param inner whether the value is part of a nested value; strings and nested values then get a
+   *     length prefix
    */
   private void writeValue(DataType type, FlatVector values, int position, boolean inner) {
     switch (type.kind()) {
@@ -97,6 +98,7 @@ final class BinaryCellWriter {
     out.writeNumber(high, low, length);
   }
 
+  /** Encodes a timestamp in the layout that {@link BinaryCellReader} describes. */
   private void writeTimestamp(TimestampVector values, int position) {
     long seconds = values.seconds()[position];
     int reversed = BinaryCellReader.reverseDigits(values.nanos()[position]);
@@ -175,14 +177,17 @@ final class BinaryCellWriter {
     }
   }
 
-  /** Sets a bit among those that begin at a position of the output. */
+  /** Marks a part as not NULL in the bitmap at the given offset of the output. */
   private void setPresentBit(boolean present, int bits, int bit) {
     if (present) {
       out.array()[bits + bit / 8] |= (byte) (1 << bit % 8);
     }
   }
 
-  /** Encodes a value inside another one. Returns false for NULL, which has no bytes. */
+  /**
+   * Encodes an element, key, field or member of a nested value. Returns false for NULL, which has
+   * no bytes.
+   */
   private boolean writePart(DataType type, Vector part, int row) {
     FlatVector values = RowColumn.valuesOf(part);
     int position = RowColumn.positionIn(part, row);

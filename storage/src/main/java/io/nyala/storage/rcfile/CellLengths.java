@@ -47,7 +47,7 @@ final class CellLengths {
   }
 
   /**
-   * Decodes the next values' lengths, and their positions counted from the first of them. The
+   * Decodes the next values' lengths, and their offsets relative to the first of these values. The
    * length is -1 if the column is absent. Returns the sum of the lengths.
    */
   int next(int[] starts, int[] lengths) {

@@ -75,7 +75,7 @@ public final class RcFileWriter implements FileWriter {
     return new RcFileWriter(fileSystem.create(path, false), header, cells);
   }
 
-  /** The values of one column in the present row group, and their lengths. */
+  /** The values of one column in the current row group, and their lengths. */
   private static final class BufferedCells {
     private final Column column;
     private final FileBytes values = new FileBytes();
@@ -123,7 +123,8 @@ public final class RcFileWriter implements FileWriter {
   public void write(RowColumn[] columns, int[] rowNumbers, int count) throws IOException {
     for (int i = 0; i < count; i++) {
       for (int c = 0; c < cells.length; c++) {
-        // one more byte for the length, so that a group of NULLs ends too
+        // Counts one extra byte for each value, so that a row group that contains only NULLs also
+        // reaches the size limit.
         bytesInGroup += 1 + cells[c].add(columns[c].values(), columns[c].position(rowNumbers[i]));
       }
       rowsInGroup++;
@@ -174,7 +175,7 @@ public final class RcFileWriter implements FileWriter {
 
   @Override
   public long bufferBytes() {
-    long bytes = bytesInGroup; // for the copy that compression makes
+    long bytes = bytesInGroup; // Compression makes a copy of the row group.
     for (BufferedCells column : cells) {
       bytes += (long) column.values.array().length + column.lengths.array().length;
     }
@@ -202,7 +203,7 @@ public final class RcFileWriter implements FileWriter {
     try {
       file.close();
     } catch (IOException e) {
-      // harmless: the file is deleted together with its directory
+      // The failure is harmless, because the file is deleted together with its directory.
       LOG.debug("Closing a staging file failed", e);
     }
   }

@@ -1,8 +1,8 @@
 package io.nyala.storage.sequence;
 
 /**
- * Bytes of a file do not follow its format. Readers add the name of the file with {@link
- * SyncedInput#damagedFileError}. The message has no values of rows.
+ * Thrown if the bytes of a file violate the file's format. Readers add the name of the file with
+ * {@link SyncedInput#damagedFileError}. The message never contains row values.
  */
 public final class DamagedRecordException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The codecs that a file can name by their class in Hadoop. These classes are never loaded: a name
- * in a file must not decide which code runs, and some of them need native libraries.
+ * The compression codecs that a file header can specify by the name of a Hadoop class. These
+ * classes are never loaded, because the content of a file must not decide which code runs, and
+ * because some of the classes need native libraries.
  */
 public enum HadoopCodec {
   ZLIB("org.apache.hadoop.io.compress.DefaultCodec", "org.apache.hadoop.io.compress.DeflateCodec"),

@@ -16,7 +16,7 @@ import org.apache.hadoop.fs.FSDataOutputStream;
  * and rows as values of the type Text. Not thread-safe.
  */
 public final class SequenceRecords {
-  /** An empty key has only its length. */
+  /** Size of an empty key, which consists only of its length field. */
   private static final int KEY_BYTES = Integer.BYTES;
 
   /** Bytes of records between two sync markers. */
@@ -42,7 +42,7 @@ public final class SequenceRecords {
 
   /**
    * Returns the header for a table's new files. With a codec, blocks are compressed unless the
-   * properties ask for single records.
+   * properties specify RECORD compression.
    *
    * @throws NyalaException NOT_SUPPORTED for an unknown codec or type of compression
    */

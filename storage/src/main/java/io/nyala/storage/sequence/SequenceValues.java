@@ -65,7 +65,7 @@ public final class SequenceValues {
     }
   }
 
-  /** Returns a cursor whose remaining bytes are the present value. */
+  /** Returns a cursor whose remaining bytes are the current value. */
   public WritableCursor value() {
     return value;
   }

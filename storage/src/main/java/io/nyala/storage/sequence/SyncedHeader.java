@@ -25,7 +25,10 @@ public record SyncedHeader(
     return new SyncedHeader(RC_KEY, "", codec, false, metadata);
   }
 
-  /** Returns whether this is an RC file. Old ones begin like sequence files. */
+  /**
+   * Returns whether this is an RC file. Old RC files have the header of a sequence file, with a
+   * special key class.
+   */
   public boolean isRcFile() {
     return keyClass.equals(RC_KEY);
   }

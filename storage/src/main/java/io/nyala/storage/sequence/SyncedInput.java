@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a split of a sequence file or RC file. Such a file has a header, and records with sync
- * markers between some of them. A split owns the records after the markers that begin in it; the
- * first split also owns those after the header. Every length is checked against the rest of the
- * file before anything is allocated. Methods throw {@link DamagedRecordException}. Not thread-safe.
+ * markers between some of them. A split contains the records that follow each sync marker that
+ * begins in the split. The first split also contains the records between the header and the first
+ * marker. Every length is checked against the rest of the file before anything is allocated.
+ * Methods throw {@link DamagedRecordException}. Not thread-safe.
  */
 public final class SyncedInput implements Closeable {
-  /** Length of a sync marker: four bytes 0xff, then 16 random bytes that the header has too. */
+  /**
+   * Length of a sync marker: four bytes 0xff, then 16 random bytes that are also stored in the
+   * header.
+   */
   static final int MARKER_BYTES = 20;
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -114,7 +118,10 @@ public final class SyncedInput implements Closeable {
     return codec;
   }
 
-  /** Returns a class name for a message. A damaged header may have bytes of rows in its place. */
+  /**
+   * Returns a class name that is safe to print in a message. A damaged header may contain row data
+   * instead of a class name.
+   */
   static String printable(String className) {
     return className.matches("[\\w.$]{1,200}") ? className : "an invalid class name";
   }
@@ -168,7 +175,8 @@ public final class SyncedInput implements Closeable {
       behindMarker = true;
       ended = recordOffset >= split.start() + split.length();
       if (remaining() == 0 && (header.hasBlocks() || header.isRcFile())) {
-        throw truncatedError(); // these writers write a marker only together with the next record
+        // In block-compressed files and RC files, a record always follows a marker.
+        throw truncatedError();
       }
     }
     return false;
@@ -193,7 +201,7 @@ public final class SyncedInput implements Closeable {
    * Replaces the bytes of the target by the next bytes of the file, decompressed if the file has a
    * codec.
    *
-   * @param limit most bytes that may result from decompression
+   * @param limit maximum decompressed size in bytes
    */
   public void readData(int length, FileBytes target, int limit) throws IOException {
     if (decompressor == null) {
@@ -297,7 +305,7 @@ public final class SyncedInput implements Closeable {
     return split.fileLength() - offset();
   }
 
-  /** Returns the offset in the file of the present record or block. */
+  /** Returns the offset in the file of the current record or block. */
   public long recordOffset() {
     return recordOffset;
   }
@@ -311,7 +319,7 @@ public final class SyncedInput implements Closeable {
     return BUFFER_BYTES + (long) packed.array().length;
   }
 
-  /** Returns the error for damage in the present record, with the name of the file. */
+  /** Returns the error for damage in the current record, with the name of the file. */
   public NyalaException damagedFileError(DamagedRecordException cause) {
     String place = recordOffset == 0 ? "header" : "record or block at offset " + recordOffset;
     return new NyalaException(

@@ -27,7 +27,7 @@ public final class WritableCursor {
     return end - position;
   }
 
-  /** Moves over some bytes and returns the position of the first one. */
+  /** Skips {@code count} bytes and returns the position of the first one. */
   public int skip(long count) {
     if (count < 0 || count > end - position) {
       throw new DamagedRecordException("a value is longer than the bytes that contain it");
@@ -47,7 +47,11 @@ public final class WritableCursor {
     return value;
   }
 
-  /** Returns the length of a number of variable length, from its first byte. */
+  /**
+   * Returns the size in bytes of a variable-length number, given its first byte. A byte of -112 or
+   * more is the value itself. The bytes -113 to -120 announce 1 to 8 bytes of a positive value, and
+   * -121 to -128 announce 1 to 8 bytes of a negative value.
+   */
   static int vLongLength(byte first) {
     return first >= -112 ? 1 : first < -120 ? -119 - first : -111 - first;
   }

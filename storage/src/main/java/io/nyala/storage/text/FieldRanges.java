@@ -3,8 +3,9 @@ package io.nyala.storage.text;
 import java.util.Arrays;
 
 /**
- * The positions of the wanted fields in a batch of lines. There is one row of arrays for each
- * wanted field. A length of -1 means that the line does not have the field.
+ * The positions of the projected fields in a batch of lines. Each projected field has a slot, which
+ * holds an array of starts and an array of lengths, both indexed by line. A length of -1 means that
+ * the line does not have the field.
  */
 final class FieldRanges {
   private final int[] slotOfField;
@@ -14,7 +15,7 @@ final class FieldRanges {
   /**
    * Creates empty ranges.
    *
-   * @param fields positions of the wanted fields in a line, in any order, without duplicates
+   * @param fields positions of the projected fields in a line, in any order, without duplicates
    */
   FieldRanges(int[] fields, int maxLines) {
     int last = -1;
@@ -114,7 +115,7 @@ final class FieldRanges {
     }
   }
 
-  /** Returns how many leading fields of a line must be split off to get all wanted ones. */
+  /** Returns how many leading fields of a line must be split off to get all projected fields. */
   int fieldsNeeded() {
     return slotOfField.length;
   }

@@ -22,7 +22,7 @@ final class JsonCursor {
     return new MalformedLineException(position, what);
   }
 
-  /** Returns the next byte that is no white space, without moving past it. */
+  /** Returns the next byte that is not white space, without moving past it. */
   byte peek() {
     while (position < end) {
       byte b = data[position];
@@ -125,7 +125,9 @@ final class JsonCursor {
     }
   }
 
-  /** Returns whether the bytes from a position up to the present one are a valid JSON number. */
+  /**
+   * Returns whether the bytes from a position up to the current position are a valid JSON number.
+   */
   private boolean isNumber(int from) {
     int at = from < position && data[from] == '-' ? from + 1 : from;
     int whole = endOfDigits(at);

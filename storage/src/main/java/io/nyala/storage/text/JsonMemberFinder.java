@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Finds the wanted members of JSON objects by name, regardless of case. If a name occurs several
- * times, the last member counts. Most objects of a file have the same members in the same order, so
- * the name last seen at each position is remembered. Not thread-safe.
+ * Finds the requested members of JSON objects by name, regardless of case. If a name occurs several
+ * times, the last member is used. Most objects of a file have the same members in the same order,
+ * so the name last seen at each position is cached. Not thread-safe.
  */
 final class JsonMemberFinder {
   private static final int UNWANTED = -1;
@@ -30,7 +30,7 @@ final class JsonMemberFinder {
   /**
    * Moves past an object.
    *
-   * @return positions at which the values of the wanted members begin, -1 for missing members;
+   * @return positions at which the values of the requested members begin, -1 for missing members;
    *     valid until the next call
    */
   int[] find(JsonCursor in) {

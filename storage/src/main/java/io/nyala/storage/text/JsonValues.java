@@ -21,9 +21,9 @@ import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
 /**
  * Parses JSON values as Hive's JsonSerDe does, which converts them with the Jackson library. For
- * example, a text that is no number becomes 0, numbers that are too large lose their high bits, and
- * 1.9 becomes 1. There is one difference: decimals keep all their digits here, while Hive first
- * converts them to DOUBLE. Not thread-safe.
+ * example, a string that is not a number becomes 0, numbers that are too large lose their high
+ * bits, and 1.9 becomes 1. There is one difference: decimals keep all their digits here, while Hive
+ * first converts them to DOUBLE. Not thread-safe.
  */
 final class JsonValues {
   private static final int MAX_LONG_DIGITS = 18;
@@ -42,7 +42,7 @@ final class JsonValues {
   private final Int128 wide = new Int128();
   private final TimestampHolder time = new TimestampHolder();
 
-  // the value being parsed: the content of a string, or a word
+  // The bytes of the current value: the content of a string, or an unquoted literal.
   private byte[] text = new byte[0];
   private int start;
   private int length;
@@ -147,8 +147,8 @@ final class JsonValues {
   }
 
   /**
-   * Parses a map. If a name occurs several times, the last value counts and takes the position of
-   * the first.
+   * Parses a map. If a name occurs several times, the entry has the last value and the position of
+   * the first occurrence.
    */
   private void readMap(DataType type, FlatVectorBuilder target, int position) {
     Map<String, Integer> places = new LinkedHashMap<>();
@@ -250,7 +250,10 @@ final class JsonValues {
     return true;
   }
 
-  /** Converts a number like {@code JsonNode.asInt}, but returns integers with all their bits. */
+  /**
+   * Converts a number like {@code JsonNode.asInt}, but does not truncate an unquoted integer to 32
+   * bits.
+   */
   private long asInt() {
     if (quoted) {
       return NumberInput.parseAsInt(currentText(), 0);
@@ -320,13 +323,13 @@ final class JsonValues {
       return;
     }
     if (!quoted) {
-      target.setNull(position); // like JsonNode.binaryValue for a number
+      target.setNull(position); // JsonNode.binaryValue also returns null for a number.
       return;
     }
     byte[] decoded;
     try {
-      decoded =
-          Base64Variants.getDefaultVariant().decode(currentText()); // like JsonNode.binaryValue
+      // Uses the same Base64 variant as JsonNode.binaryValue.
+      decoded = Base64Variants.getDefaultVariant().decode(currentText());
     } catch (IllegalArgumentException e) {
       throw in.malformedError("the value of a BINARY column is not in Base64");
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 abstract class LineFileWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(LineFileWriter.class);
 
-  /** Receives the bytes of the present line. */
+  /** Receives the bytes of the current line. */
   final OutputStream out;
 
   private final LineOutput lines;
@@ -76,7 +76,7 @@ abstract class LineFileWriter implements FileWriter {
     try {
       lines.abandon();
     } catch (IOException e) {
-      // harmless: the file is deleted together with its directory
+      // The failure is harmless, because the file is deleted together with its directory.
       LOG.debug("Closing a staging file failed", e);
     }
   }

@@ -14,7 +14,8 @@ import org.apache.hadoop.fs.FSDataOutputStream;
 /**
  * Receives the text of rows and writes it as lines of a file or as records of a sequence file. If
  * the table's readers skip header and footer lines, empty lines are written in their place, so that
- * no row is skipped. Sequence files have no headers, and a footer only if their last row is empty.
+ * no row is skipped. Sequence files get no header records. They get footer records only if their
+ * last row is empty, because readers would mistake that row for the footer.
  */
 abstract class LineOutput {
   private static final int BUFFER_BYTES = 64 << 10;
@@ -42,7 +43,7 @@ abstract class LineOutput {
     }
   }
 
-  /** Returns the stream for the bytes of the present row. */
+  /** Returns the stream for the bytes of the current row. */
   abstract OutputStream stream();
 
   abstract void endLine() throws IOException;

@@ -42,8 +42,8 @@ final class LineScanner implements LineSource {
   }
 
   /**
-   * Sets the bytes that end a line instead of LF and CR; no bytes for these. Called before the
-   * first line only.
+   * Sets a custom line delimiter. An empty array selects the default line ends. Must be called
+   * before the first line is read.
    */
   void delimitBy(byte[] bytes) {
     delimiter = bytes;
@@ -126,7 +126,7 @@ final class LineScanner implements LineSource {
       int lineEnd = i - 1;
       if (b == '\r') {
         if (i == end && !endOfStream) {
-          break; // only the next buffer tells whether LF follows
+          break; // An LF may follow in the next buffer.
         }
         if (i < end && bytes[i] == '\n') {
           i++;

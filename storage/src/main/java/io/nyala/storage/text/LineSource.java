@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.util.function.IntFunction;
 
 /**
- * Returns the lines of a split. Lines lie completely in {@link #buffer}. When more is read, the
- * buffer is replaced and never overwritten, so vectors may keep references to it. Used by one
- * thread at a time.
+ * Returns the lines of a split. The lines of one call are completely contained in {@link #buffer}.
+ * When more is read, the buffer is replaced and never overwritten, so vectors may keep references
+ * to it. Used by one thread at a time.
  */
 interface LineSource extends Closeable {
   /**
@@ -26,7 +26,7 @@ interface LineSource extends Closeable {
   long offset(int position);
 
   /**
-   * Returns a function that describes a position in the present buffer for error messages. The
+   * Returns a function that describes a position in the current buffer for error messages. The
    * function stays valid when more has been read.
    */
   IntFunction<String> positionDescriber();

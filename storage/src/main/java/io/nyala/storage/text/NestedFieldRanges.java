@@ -5,9 +5,9 @@ import io.nyala.semantics.vector.VectorView;
 import java.util.Arrays;
 
 /**
- * The parts of nested values in a text, as ranges of bytes. The parts of the first row come first,
- * then those of the second, and so on. A length of -1 stands for a part that the text does not
- * have.
+ * The byte ranges of the parts of nested values (array elements, map entries or struct fields) in
+ * delimited text. The parts of the first row come first, then those of the second, and so on. A
+ * length of -1 stands for a part that the text does not have.
  *
  * @param firstParts index of each row's first part; 0 for NULL
  * @param counts number of parts of each row; 0 for NULL

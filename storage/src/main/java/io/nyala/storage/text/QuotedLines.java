@@ -7,8 +7,8 @@ import io.nyala.spi.error.NyalaException;
 /**
  * Splits lines into fields as OpenCSVSerde does. Separator, quote and escape characters come from
  * the serde's properties. Inside quotes, a doubled quote is a quote, and line ends are not
- * supported. A field without its closing quote is missing. Unquoted values are copied into one
- * array for each batch.
+ * supported. A field without its closing quote is treated as missing. The values, with their quotes
+ * removed, are copied into one array for each batch.
  */
 final class QuotedLines {
   private final byte separator;
@@ -48,8 +48,8 @@ final class QuotedLines {
   }
 
   /**
-   * Returns the escape character. Like OpenCSVSerde, replaces the character " by the default, the
-   * backslash.
+   * Returns the escape character. Like OpenCSVSerde, uses a backslash if the configured escape
+   * character is the double quote.
    */
   static byte escape(StorageFormat storage) {
     byte escape = character(storage, "escapeChar", '\\');
@@ -89,9 +89,9 @@ final class QuotedLines {
   }
 
   /**
-   * Splits a non-empty line into fields and returns their number. As in opencsv 2.3, whether a
-   * quote or an escape is part of the data depends on whether the field has begun, and every quote
-   * inverts that state.
+   * Splits a non-empty line into fields and returns their number. As in opencsv 2.3, an escaped
+   * character or a doubled quote is recognized only inside quotes or after the field has begun.
+   * Every quote toggles the flag that marks the field as begun.
    */
   private int splitLine(byte[] data, int start, int end, int line, FieldRanges ranges) {
     int needed = ranges.fieldsNeeded();
@@ -149,7 +149,10 @@ final class QuotedLines {
     }
   }
 
-  /** Returns whether at least three UTF-16 units of the line come before a position. */
+  /**
+   * Returns whether at least three UTF-16 units of the line come before a position. opencsv treats
+   * a quote as embedded only if its index in the line is greater than 2.
+   */
   private static boolean hasThreeUnitsBefore(byte[] data, int lineStart, int place) {
     int units = 0;
     for (int i = lineStart; i < place && units < 3; i++) {

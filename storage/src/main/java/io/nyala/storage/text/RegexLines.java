@@ -48,7 +48,7 @@ final class RegexLines implements LineFormat {
   private final ByteRange expression = new ByteRange();
   private final ByteRange text = new ByteRange();
 
-  /** The groups of the present line, one for each wanted column. */
+  /** The captured groups of the current line, one for each projected column. */
   private final @Nullable String[] groups;
 
   private final TimestampText times = new TimestampText();
@@ -188,7 +188,8 @@ final class RegexLines implements LineFormat {
       if (e.code() != ErrorCode.SEMANTIC_ERROR) {
         throw e;
       }
-      // the original message reveals the length of the line, which a policy may hide
+      // Replaces the original message, because it reveals the length of the line, which a masking
+      // policy may hide.
       throw new MalformedLineException(
           start,
           "the expression of "
@@ -209,7 +210,7 @@ final class RegexLines implements LineFormat {
     return true;
   }
 
-  /** Stores the value of a group. Returns false if it is NULL. */
+  /** Converts and stores the value of a group. Returns false if the result is NULL. */
   private boolean convert(@Nullable String group, DataType type, FlatVectorBuilder to, int row) {
     if (type.kind() == TypeKind.BOOLEAN) {
       to.setLong(row, Boolean.parseBoolean(group) ? 1 : 0); // false even for a missing group
@@ -231,9 +232,12 @@ final class RegexLines implements LineFormat {
     };
   }
 
-  /** Returns whether a text is one of the usual marks for a missing number in logs. */
+  /**
+   * Returns whether a string is empty or "-", which log files use for a missing number. This check
+   * avoids the cost of a NumberFormatException.
+   */
   private static boolean isMissingNumber(String group) {
-    return group.isEmpty() || group.equals("-"); // checked first because exceptions are slow
+    return group.isEmpty() || group.equals("-");
   }
 
   private static boolean storeInteger(String group, long max, FlatVectorBuilder to, int row) {

@@ -39,7 +39,7 @@ public final class TextColumns {
   /**
    * Creates a parser.
    *
-   * @param zone time zone for instants whose text has none
+   * @param zone time zone for TIMESTAMPLOCALTZ values that do not specify a zone
    */
   public TextColumns(TextLayout layout, ZoneId zone) {
     this.layout = layout;
@@ -179,7 +179,7 @@ public final class TextColumns {
     return new LongVector(size, nulls, new long[size]);
   }
 
-  /** Returns flags for missing fields and for fields that equal the table's text for NULL. */
+  /** Returns flags for missing fields and for fields that equal the table's NULL marker. */
   private boolean[] findNulls(byte[] data, int[] starts, int[] lengths, int size) {
     boolean[] nulls = new boolean[size];
     byte[] sequence = layout.nullSequence();
@@ -294,6 +294,7 @@ public final class TextColumns {
       return false;
     }
     for (int i = 0; i < length; i++) {
+      // Setting the bit 0x20 converts an ASCII letter to lower case.
       if ((data[start + i] | 0x20) != word.charAt(i)) {
         return false;
       }
@@ -334,8 +335,8 @@ public final class TextColumns {
   }
 
   /**
-   * Parses a timestamp with the table's own patterns. As in Hive, texts of fewer than eight bytes
-   * are no timestamps.
+   * Parses a timestamp with the table's own patterns. As in Hive, values shorter than eight bytes
+   * are rejected.
    */
   private long parseWithTablePatterns(byte[] data, int start, int length, int[] nanos, int row) {
     return length < 8
@@ -428,8 +429,8 @@ public final class TextColumns {
   }
 
   /**
-   * Parses BINARY values, which contain Base64. A text that is not valid Base64, even if only
-   * because of a blank, is used unchanged.
+   * Parses BINARY values, which contain Base64. A value that is not valid Base64, for example
+   * because it contains a space, is returned undecoded.
    */
   private Vector parseBinaries(
       byte[] data, int[] starts, int[] lengths, int size, boolean[] nulls) {

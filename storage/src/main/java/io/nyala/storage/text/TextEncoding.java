@@ -26,7 +26,8 @@ final class TextEncoding {
    *
    * @param storage storage format, including the properties of its table
    * @throws NyalaException NOT_SUPPORTED for a character set that Java does not support, or whose
-   *     line ends differ from ASCII, because files are split into lines by the ASCII ones
+   *     line ends differ from ASCII, because files are split into lines at the ASCII bytes LF and
+   *     CR
    */
   static @Nullable Charset of(StorageFormat storage) {
     String name = storage.serdeProperties().get(PROPERTY);

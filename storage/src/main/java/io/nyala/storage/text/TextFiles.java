@@ -10,8 +10,8 @@ import java.util.Map;
 /** Derives from a file's name and its table's parameters how a text file must be read. */
 public final class TextFiles {
   /**
-   * Largest number of header lines for which a file is split. More of them might extend beyond the
-   * first split.
+   * Largest number of header lines for which a file is split. A longer header might extend beyond
+   * the first split.
    */
   private static final int MAX_SPLITTABLE_HEADER_LINES = 100;
 
@@ -83,7 +83,7 @@ public final class TextFiles {
   }
 
   /**
-   * Returns the bytes that end a row, or no bytes if rows end with a line end.
+   * Returns the bytes that end a row, or an empty array if rows end with LF or CR.
    *
    * @param storage storage format, including the properties of its table
    */

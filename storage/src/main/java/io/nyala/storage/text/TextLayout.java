@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param fieldDelimiter the bytes between fields for MultiDelimitSerDe; null for other serdes
  * @param separators by nesting depth: between fields, between the elements of nested values,
  *     between keys and values of maps, and so on
- * @param nullSequence the text that stands for NULL; null if there is none
+ * @param escaped whether the byte {@code escape} escapes separators
+ * @param nullSequence the bytes that represent NULL; null if there are none
+ * @param lastTakesRest whether the last column takes the rest of the line, including separators
+ * @param extendedBoolean whether t, f, 1 and 0 are accepted as BOOLEAN values
  * @param binaryAsBase64 whether BINARY values in Base64 are decoded
  */
 @SuppressWarnings("ArrayRecordComponent") // not changed after construction; never compared
@@ -99,6 +102,7 @@ public record TextLayout(
     for (int code = 4; code <= 8; code++) {
       all.add((byte) code);
     }
+    // Deeper levels use further control characters, except tab, LF, form feed, CR and escape.
     if (more || most) {
       for (int code : new int[] {11, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 28, 29}) {
         all.add((byte) code);

@@ -27,7 +27,8 @@ final class TextNumbers {
 
   /**
    * Parses an integer with an optional sign. A fraction must be valid and is dropped. Sets {@code
-   * nulls[row]} if the text is no number or the number is not between {@code min} and {@code max}.
+   * nulls[row]} if the input is not a number or the number is not between {@code min} and {@code
+   * max}.
    */
   static long parseLong(
       byte[] data, int start, int length, long min, long max, boolean[] nulls, int row) {
@@ -76,7 +77,10 @@ final class TextNumbers {
     return true;
   }
 
-  /** Hive's cheap check before parsing, which rejects {@code \N}, blanks and NULL. */
+  /**
+   * Returns false for input that cannot be a number. This is Hive's cheap check before parsing,
+   * which rejects {@code \N}, blanks and NULL.
+   */
   private static boolean mayBeNumber(byte[] data, int start, int length) {
     return switch (length) {
       case 0 -> false;
@@ -93,7 +97,7 @@ final class TextNumbers {
 
   /**
    * Parses a DOUBLE, or a FLOAT if {@code single} is true. Decimal notation with few digits is
-   * computed exactly; other texts are passed to Java's parser.
+   * computed exactly; other input is passed to Java's parser.
    */
   static double parseDouble(
       byte[] data, int start, int length, boolean single, boolean[] nulls, int row) {
@@ -203,8 +207,8 @@ final class TextNumbers {
   }
 
   /**
-   * Parses a decimal into {@code target} and rounds it. Returns false if the text is no decimal or
-   * has too many integer digits.
+   * Parses a decimal into {@code target} and rounds it. Returns false if the input is not a decimal
+   * or has too many integer digits.
    */
   static boolean parseDecimal(
       byte[] data, int start, int length, int precision, int scale, HiveDecimalWritable target) {

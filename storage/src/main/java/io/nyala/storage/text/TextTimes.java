@@ -7,12 +7,13 @@ import io.nyala.semantics.value.NullFlag;
 import io.nyala.semantics.value.TimestampHolder;
 
 /**
- * Parses dates and timestamps from bytes by the rules of LazySimpleSerDe and JsonSerDe. Texts in
- * the usual format are parsed directly; {@link TimestampText} parses the others. Not thread-safe.
+ * Parses dates and timestamps from bytes by the rules of LazySimpleSerDe and JsonSerDe. The format
+ * {@code yyyy-MM-dd HH:mm:ss[.fraction]} is parsed directly; {@link TimestampText} parses all other
+ * formats. Not thread-safe.
  */
 final class TextTimes {
   /**
-   * Marks a text that could not be parsed. The value is far outside the range of dates and
+   * The result for input that cannot be parsed. The value is far outside the range of dates and
    * timestamps.
    */
   static final long INVALID = Long.MIN_VALUE;
@@ -99,7 +100,9 @@ final class TextTimes {
     return nulls.isNull ? INVALID : time.seconds;
   }
 
-  /** Returns the number with {@code count} digits, or -1 if one of the characters is no digit. */
+  /**
+   * Returns the number with {@code count} digits, or -1 if one of the characters is not a digit.
+   */
   private static int parseDigits(byte[] data, int start, int count) {
     int value = 0;
     for (int i = start; i < start + count; i++) {

@@ -202,6 +202,7 @@ public final class TextValues {
   private static int countCharacters(BytesVector bytes, int position) {
     int start = bytes.starts()[position];
     int count = 0;
+    // Every UTF-8 byte except a continuation byte (10xxxxxx) starts a character.
     for (int i = start; i < start + bytes.lengths()[position]; i++) {
       count += (bytes.data()[i] & 0xc0) != 0x80 ? 1 : 0;
     }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The patterns of the property {@code timestamp.formats}. Like Hive's {@code TimestampParser},
  * tries them in order before the usual format. A pattern is either a {@link DateTimeFormatter}
- * pattern or one of the keywords "iso8601", "rfc1123" and "millis" (milliseconds since 1970). Texts
- * with a time zone are converted to UTC. Fractions are truncated to milliseconds.
+ * pattern or one of the keywords "iso8601", "rfc1123" and "millis" (milliseconds since 1970).
+ * Values with a time zone are converted to UTC. Fractions are truncated to milliseconds.
  */
 final class TimestampFormats {
   static final String PROPERTY = "timestamp.formats";
@@ -107,7 +107,10 @@ final class TimestampFormats {
     }
   }
 
-  /** Parses a text. Fields that the pattern does not have are taken from 1970-01-01 00:00:00. */
+  /**
+   * Parses a string to epoch milliseconds; returns null if the pattern does not match. Fields that
+   * the pattern does not have are taken from 1970-01-01 00:00:00.
+   */
   private static @Nullable Long parseWithPattern(DateTimeFormatter formatter, String text) {
     try {
       TemporalAccessor fields = formatter.parse(text);
@@ -140,7 +143,7 @@ final class TimestampFormats {
   /**
    * Parses an instant. Returns false if no pattern matches. The keyword "millis" is ignored here.
    *
-   * @param zone time zone for texts that have none
+   * @param zone time zone for values that do not specify one
    */
   boolean parseInstant(byte[] data, int start, int length, ZoneId zone, TimestampHolder target) {
     String text =

@@ -11,7 +11,7 @@ record ErrorBody(int statusCode, String msgDesc, List<Message> messageList) {
   static ErrorBody of(PolicyAdminException error) {
     List<Message> messages =
         error.details().stream().map(detail -> new Message("INVALID", detail)).toList();
-    // As in VXResponse, the code 1 (STATUS_ERROR) marks an invalid request.
+    // The code in the body is 1 for an invalid request, and the HTTP status otherwise.
     int code = error.status() == 400 ? 1 : error.status();
     return new ErrorBody(code, String.join("; ", error.details()), messages);
   }
