@@ -26,19 +26,19 @@ public record SparkTimeMetadata(boolean julianDates, boolean julianInt96, ZoneId
    * Reads Spark's metadata. Empty if Spark did not write the file, or if its version was older than
    * 2.4.6.
    *
-   * @param notes returns the value of a key in the file's metadata, null if there is none
+   * @param metadataLookup returns the value of a key in the file's metadata, null if there is none
    * @throws DateTimeException if the recorded time zone is invalid
    */
-  public static Optional<SparkTimeMetadata> of(UnaryOperator<@Nullable String> notes) {
-    String version = notes.apply(VERSION_KEY);
+  public static Optional<SparkTimeMetadata> of(UnaryOperator<@Nullable String> metadataLookup) {
+    String version = metadataLookup.apply(VERSION_KEY);
     if (version == null) {
       return Optional.empty();
     }
-    String zone = notes.apply(TIME_ZONE_KEY);
+    String zone = metadataLookup.apply(TIME_ZONE_KEY);
     return Optional.of(
         new SparkTimeMetadata(
-            version.compareTo("3.0.0") < 0 || notes.apply(LEGACY_DATES_KEY) != null,
-            version.compareTo("3.1.0") < 0 || notes.apply(LEGACY_INT96_KEY) != null,
+            version.compareTo("3.0.0") < 0 || metadataLookup.apply(LEGACY_DATES_KEY) != null,
+            version.compareTo("3.1.0") < 0 || metadataLookup.apply(LEGACY_INT96_KEY) != null,
             zone == null ? ZoneOffset.UTC : ZoneId.of(zone, ZoneId.SHORT_IDS)));
   }
 }

@@ -6,9 +6,9 @@ public interface ColumnPlace {
    * Returns whether the whole column should be decoded and passed to {@link #store}. Also records
    * that the column was requested.
    *
-   * @param estimate expected size of the decoded column in bytes
+   * @param estimatedBytes expected size of the decoded column in bytes
    */
-  boolean shouldCache(long estimate);
+  boolean shouldCache(long estimatedBytes);
 
   /** Caches the column for later readers. */
   void store(PackedColumn column);

@@ -25,11 +25,11 @@ public interface ColumnRows {
   /**
    * Decodes some of the next {@code count} rows. Supported only if {@link #isSelective} is true.
    *
-   * @param rows ascending positions relative to {@code from}, of which the first {@code wanted} are
-   *     read
-   * @return a vector of {@code wanted} positions
+   * @param rows ascending positions relative to {@code from}, of which the first {@code
+   *     selectedCount} are read
+   * @return a vector of {@code selectedCount} positions
    */
-  default Vector read(long from, int count, int[] rows, int wanted) {
+  default Vector read(long from, int count, int[] rows, int selectedCount) {
     throw new UnsupportedOperationException("This column does not support selective reads");
   }
 
@@ -46,8 +46,8 @@ public interface ColumnRows {
     }
 
     @Override
-    public Vector read(long from, int count, int[] rows, int wanted) {
-      return column.read(from, rows, wanted);
+    public Vector read(long from, int count, int[] rows, int selectedCount) {
+      return column.read(from, rows, selectedCount);
     }
   }
 
@@ -69,10 +69,10 @@ public interface ColumnRows {
     }
 
     @Override
-    public Vector read(long from, int count, int[] chosen, int wanted) {
+    public Vector read(long from, int count, int[] chosen, int selectedCount) {
       return from < rows
-          ? pages.read(from, chosen, wanted)
-          : decoder.read(from, count, chosen, wanted);
+          ? pages.read(from, chosen, selectedCount)
+          : decoder.read(from, count, chosen, selectedCount);
     }
   }
 
@@ -147,8 +147,8 @@ public interface ColumnRows {
     }
 
     @Override
-    public Vector read(long from, int count, int[] rows, int wanted) {
-      return source().read(from, count, rows, wanted);
+    public Vector read(long from, int count, int[] rows, int selectedCount) {
+      return source().read(from, count, rows, selectedCount);
     }
   }
 }

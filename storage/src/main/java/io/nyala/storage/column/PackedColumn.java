@@ -85,8 +85,8 @@ public final class PackedColumn {
    * @param rows positions relative to {@code from}, all in the same page, of which the first {@code
    *     wanted} are read
    */
-  public Vector read(long from, int[] rows, int wanted) {
-    return pageOf(from).read((int) (from % PAGE_ROWS), rows, wanted);
+  public Vector read(long from, int[] rows, int selectedCount) {
+    return pageOf(from).read((int) (from % PAGE_ROWS), rows, selectedCount);
   }
 
   private PackedPage pageOf(long row) {

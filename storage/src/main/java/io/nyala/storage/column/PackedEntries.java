@@ -42,13 +42,13 @@ record PackedEntries(BytesVector dictionary, byte[] low, byte @Nullable [] high)
   }
 
   @Override
-  public Vector read(int from, int[] rows, int wanted) {
-    int[] ids = new int[wanted];
-    for (int i = 0; i < wanted; i++) {
+  public Vector read(int from, int[] rows, int selectedCount) {
+    int[] ids = new int[selectedCount];
+    for (int i = 0; i < selectedCount; i++) {
       int row = from + rows[i];
       ids[i] = low[row] & 0xff | (high == null ? 0 : (high[row] & 0xff) << 8);
     }
-    return new DictionaryVector(wanted, dictionary, ids);
+    return new DictionaryVector(selectedCount, dictionary, ids);
   }
 
   /** Returns the heap bytes without the dictionary, which other pages share. */

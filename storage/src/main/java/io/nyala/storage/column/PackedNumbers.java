@@ -24,38 +24,38 @@ final class PackedNumbers implements PackedPage {
   static PackedNumbers of(LongVector numbers) {
     long[] values = numbers.values();
     int size = numbers.size();
-    long least = Long.MAX_VALUE;
-    long most = Long.MIN_VALUE;
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
     for (int i = 0; i < size; i++) {
-      least = Math.min(least, values[i]);
-      most = Math.max(most, values[i]);
+      min = Math.min(min, values[i]);
+      max = Math.max(max, values[i]);
     }
-    long range = size == 0 ? 0 : most - least;
-    return new PackedNumbers(least, SmallNumbers.of(values, size, least, range), numbers.nulls());
+    long range = size == 0 ? 0 : max - min;
+    return new PackedNumbers(min, SmallNumbers.of(values, size, min, range), numbers.nulls());
   }
 
   @Override
   public Vector read(int from, int count) {
     long[] values = new long[count];
     differences.read(from, count, minimum, values);
-    boolean[] ownNulls = nulls == null ? null : Arrays.copyOfRange(nulls, from, from + count);
-    return new LongVector(count, ownNulls, values);
+    boolean[] rangeNulls = nulls == null ? null : Arrays.copyOfRange(nulls, from, from + count);
+    return new LongVector(count, rangeNulls, values);
   }
 
   @Override
-  public Vector read(int from, int[] rows, int wanted) {
-    long[] values = new long[wanted];
-    differences.read(from, rows, wanted, minimum, values);
-    return new LongVector(wanted, selectNulls(nulls, from, rows, wanted), values);
+  public Vector read(int from, int[] rows, int selectedCount) {
+    long[] values = new long[selectedCount];
+    differences.read(from, rows, selectedCount, minimum, values);
+    return new LongVector(selectedCount, selectNulls(nulls, from, rows, selectedCount), values);
   }
 
   static boolean @Nullable [] selectNulls(
-      boolean @Nullable [] nulls, int from, int[] rows, int wanted) {
+      boolean @Nullable [] nulls, int from, int[] rows, int selectedCount) {
     if (nulls == null) {
       return null;
     }
-    boolean[] selected = new boolean[wanted];
-    for (int i = 0; i < wanted; i++) {
+    boolean[] selected = new boolean[selectedCount];
+    for (int i = 0; i < selectedCount; i++) {
       selected[i] = nulls[from + rows[i]];
     }
     return selected;

@@ -8,9 +8,10 @@ public sealed interface PackedPage permits PackedNumbers, PackedStrings, PackedE
   Vector read(int from, int count);
 
   /**
-   * Returns the rows {@code from + rows[i]} for the first {@code wanted} elements of {@code rows}.
+   * Returns the rows {@code from + rows[i]} for the first {@code selectedCount} elements of {@code
+   * rows}.
    */
-  Vector read(int from, int[] rows, int wanted);
+  Vector read(int from, int[] rows, int selectedCount);
 
   long bytes();
 }

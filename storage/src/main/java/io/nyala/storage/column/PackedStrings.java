@@ -25,24 +25,24 @@ record PackedStrings(BytesVector strings) implements PackedPage {
 
   /** Copies the strings, so that a vector of few strings does not keep the whole page in memory. */
   @Override
-  public Vector read(int from, int[] rows, int wanted) {
-    int[] lengths = new int[wanted];
+  public Vector read(int from, int[] rows, int selectedCount) {
+    int[] lengths = new int[selectedCount];
     int total = 0;
-    for (int i = 0; i < wanted; i++) {
+    for (int i = 0; i < selectedCount; i++) {
       lengths[i] = strings.lengths()[from + rows[i]];
       total += lengths[i];
     }
     byte[] data = new byte[total];
-    int[] starts = new int[wanted];
+    int[] starts = new int[selectedCount];
     int used = 0;
-    for (int i = 0; i < wanted; i++) {
+    for (int i = 0; i < selectedCount; i++) {
       System.arraycopy(strings.data(), strings.starts()[from + rows[i]], data, used, lengths[i]);
       starts[i] = lengths[i] == 0 ? 0 : used;
       used += lengths[i];
     }
     return new BytesVector(
-        wanted,
-        PackedNumbers.selectNulls(strings.nulls(), from, rows, wanted),
+        selectedCount,
+        PackedNumbers.selectNulls(strings.nulls(), from, rows, selectedCount),
         data,
         starts,
         lengths);

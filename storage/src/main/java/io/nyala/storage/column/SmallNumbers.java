@@ -8,43 +8,43 @@ sealed interface SmallNumbers {
   /**
    * Stores numbers.
    *
-   * @param least the base value, which is subtracted from each number
-   * @param range largest difference between a number and {@code least}, unsigned
+   * @param minimum the base value, which is subtracted from each number
+   * @param range largest difference between a number and {@code minimum}, unsigned
    */
-  static SmallNumbers of(long[] values, int size, long least, long range) {
+  static SmallNumbers of(long[] values, int size, long minimum, long range) {
     if (range >>> Byte.SIZE == 0) {
       byte[] small = new byte[size];
       for (int i = 0; i < size; i++) {
-        small[i] = (byte) (values[i] - least);
+        small[i] = (byte) (values[i] - minimum);
       }
       return new InBytes(small);
     }
     if (range >>> Character.SIZE == 0) {
       char[] small = new char[size];
       for (int i = 0; i < size; i++) {
-        small[i] = (char) (values[i] - least);
+        small[i] = (char) (values[i] - minimum);
       }
       return new InChars(small);
     }
     if (range >>> Integer.SIZE == 0) {
       int[] small = new int[size];
       for (int i = 0; i < size; i++) {
-        small[i] = (int) (values[i] - least);
+        small[i] = (int) (values[i] - minimum);
       }
       return new InInts(small);
     }
-    long[] same = new long[size];
+    long[] differences = new long[size];
     for (int i = 0; i < size; i++) {
-      same[i] = values[i] - least;
+      differences[i] = values[i] - minimum;
     }
-    return new InLongs(same);
+    return new InLongs(differences);
   }
 
-  /** Reads consecutive numbers and adds {@code least} to each. */
-  void read(int from, int count, long least, long[] target);
+  /** Reads consecutive numbers and adds {@code minimum} to each. */
+  void read(int from, int count, long minimum, long[] target);
 
-  /** Reads the numbers at {@code from + rows[i]} and adds {@code least} to each. */
-  void read(int from, int[] rows, int wanted, long least, long[] target);
+  /** Reads the numbers at {@code from + rows[i]} and adds {@code minimum} to each. */
+  void read(int from, int[] rows, int selectedCount, long minimum, long[] target);
 
   long bytes();
 
@@ -52,17 +52,17 @@ sealed interface SmallNumbers {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InBytes(byte[] values) implements SmallNumbers {
     @Override
-    public void read(int from, int count, long least, long[] target) {
+    public void read(int from, int count, long minimum, long[] target) {
       byte[] small = values;
       for (int i = 0; i < count; i++) {
-        target[i] = least + (small[from + i] & 0xff);
+        target[i] = minimum + (small[from + i] & 0xff);
       }
     }
 
     @Override
-    public void read(int from, int[] rows, int wanted, long least, long[] target) {
-      for (int i = 0; i < wanted; i++) {
-        target[i] = least + (values[from + rows[i]] & 0xff);
+    public void read(int from, int[] rows, int selectedCount, long minimum, long[] target) {
+      for (int i = 0; i < selectedCount; i++) {
+        target[i] = minimum + (values[from + rows[i]] & 0xff);
       }
     }
 
@@ -76,17 +76,17 @@ sealed interface SmallNumbers {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InChars(char[] values) implements SmallNumbers {
     @Override
-    public void read(int from, int count, long least, long[] target) {
+    public void read(int from, int count, long minimum, long[] target) {
       char[] small = values;
       for (int i = 0; i < count; i++) {
-        target[i] = least + small[from + i];
+        target[i] = minimum + small[from + i];
       }
     }
 
     @Override
-    public void read(int from, int[] rows, int wanted, long least, long[] target) {
-      for (int i = 0; i < wanted; i++) {
-        target[i] = least + values[from + rows[i]];
+    public void read(int from, int[] rows, int selectedCount, long minimum, long[] target) {
+      for (int i = 0; i < selectedCount; i++) {
+        target[i] = minimum + values[from + rows[i]];
       }
     }
 
@@ -100,17 +100,17 @@ sealed interface SmallNumbers {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InInts(int[] values) implements SmallNumbers {
     @Override
-    public void read(int from, int count, long least, long[] target) {
+    public void read(int from, int count, long minimum, long[] target) {
       int[] small = values;
       for (int i = 0; i < count; i++) {
-        target[i] = least + (small[from + i] & 0xffffffffL);
+        target[i] = minimum + (small[from + i] & 0xffffffffL);
       }
     }
 
     @Override
-    public void read(int from, int[] rows, int wanted, long least, long[] target) {
-      for (int i = 0; i < wanted; i++) {
-        target[i] = least + (values[from + rows[i]] & 0xffffffffL);
+    public void read(int from, int[] rows, int selectedCount, long minimum, long[] target) {
+      for (int i = 0; i < selectedCount; i++) {
+        target[i] = minimum + (values[from + rows[i]] & 0xffffffffL);
       }
     }
 
@@ -124,16 +124,16 @@ sealed interface SmallNumbers {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InLongs(long[] values) implements SmallNumbers {
     @Override
-    public void read(int from, int count, long least, long[] target) {
+    public void read(int from, int count, long minimum, long[] target) {
       for (int i = 0; i < count; i++) {
-        target[i] = least + values[from + i];
+        target[i] = minimum + values[from + i];
       }
     }
 
     @Override
-    public void read(int from, int[] rows, int wanted, long least, long[] target) {
-      for (int i = 0; i < wanted; i++) {
-        target[i] = least + values[from + rows[i]];
+    public void read(int from, int[] rows, int selectedCount, long minimum, long[] target) {
+      for (int i = 0; i < selectedCount; i++) {
+        target[i] = minimum + values[from + rows[i]];
       }
     }
 

@@ -85,9 +85,9 @@ public final class VectorPieces {
     boolean[] nulls = new boolean[size];
     int at = 0;
     for (FlatVector piece : pieces) {
-      boolean[] some = piece.nulls();
-      if (some != null) {
-        System.arraycopy(some, 0, nulls, at, piece.size());
+      boolean[] pieceNulls = piece.nulls();
+      if (pieceNulls != null) {
+        System.arraycopy(pieceNulls, 0, nulls, at, piece.size());
       }
       at += piece.size();
     }
@@ -194,12 +194,12 @@ public final class VectorPieces {
     int[] lengths = concatenateInts(pieces, size, piece -> ((RangeVector) piece).lengths());
     List<Vector> children = joinChildren(pieces);
     int at = 0;
-    int before = 0;
+    int childOffset = 0;
     for (FlatVector piece : pieces) {
       for (int end = at + piece.size(); at < end; at++) {
-        starts[at] = lengths[at] == 0 ? 0 : starts[at] + before;
+        starts[at] = lengths[at] == 0 ? 0 : starts[at] + childOffset;
       }
-      before += piece.children().get(0).size();
+      childOffset += piece.children().get(0).size();
     }
     return children.size() == 1
         ? new ArrayVector(size, nulls, starts, lengths, children.get(0))

@@ -73,12 +73,12 @@ final class Compaction {
   void run() {
     Optional<String> refusal;
     try {
-      CompactionTransaction open =
+      CompactionTransaction openTransaction =
           new CompactionTransaction(services.client(), services.user(), services.coordinator());
-      transaction = open;
-      refusal = cancellation.runInterruptibly(() -> compact(open));
+      transaction = openTransaction;
+      refusal = cancellation.runInterruptibly(() -> compact(openTransaction));
       uncommitted = null;
-      open.commit();
+      openTransaction.commit();
     } catch (RuntimeException | OutOfMemoryError e) {
       fail(e);
       return;
@@ -99,40 +99,42 @@ final class Compaction {
   }
 
   /** Does everything before the commit. Returns the reason if there is nothing to do. */
-  private Optional<String> compact(CompactionTransaction open) {
+  private Optional<String> compact(CompactionTransaction openTransaction) {
     if (request.getType() != CompactionType.MAJOR && request.getType() != CompactionType.MINOR) {
       return Optional.of("Nyala runs only minor and major compactions; use a pool of Hive");
     }
-    open.lock(name, request.getPartitionname());
-    Table before = services.catalog().load(name);
-    VisibleWrites committed = open.writes(name);
+    openTransaction.lock(name, request.getPartitionname());
+    Table tableBeforeSnapshot = services.catalog().load(name);
+    VisibleWrites committed = openTransaction.writes(name);
     // Loads the table again after the list of writes was read, so that its schema includes every
     // column that those writes have stored.
-    Table stored = services.catalog().load(name);
-    if (before == null || stored == null || before.getId() != stored.getId()) {
+    Table tableAfterSnapshot = services.catalog().load(name);
+    if (tableBeforeSnapshot == null
+        || tableAfterSnapshot == null
+        || tableBeforeSnapshot.getId() != tableAfterSnapshot.getId()) {
       return Optional.of("The table was dropped");
     }
-    TableSnapshot table = MetastoreObjects.table(stored, 0);
+    TableSnapshot table = MetastoreObjects.table(tableAfterSnapshot, 0);
     if (table.transactions() == Transactions.NONE) {
       return Optional.of("The table is not transactional");
     }
-    Optional<PartitionSnapshot> partition = partition(table);
+    Optional<PartitionSnapshot> partition = findPartition(table);
     if (partition.isEmpty()) {
       return Optional.of("The partition was dropped");
     }
     if (table.buckets().filter(buckets -> !buckets.sortColumns().isEmpty()).isPresent()) {
       return Optional.of("A table with SORTED BY cannot be compacted");
     }
-    return compact(open, table, partition.get(), committed);
+    return compact(openTransaction, table, partition.get(), committed);
   }
 
   private Optional<String> compact(
-      CompactionTransaction open,
+      CompactionTransaction openTransaction,
       TableSnapshot table,
       PartitionSnapshot partition,
       VisibleWrites committed) {
     Path directory = new Path(partition.location());
-    Optional<String> owner = owner(directory, table);
+    Optional<String> owner = findOwner(directory, table);
     if (owner.isEmpty()) {
       return Optional.of("The directory does not exist");
     }
@@ -140,7 +142,7 @@ final class Compaction {
         new CompactionContext(
             table,
             StorageFormats.readable(partition.storage()),
-            as(owner.get()),
+            hdfsAs(owner.get()),
             services.config(),
             services.pools(),
             memory,
@@ -158,20 +160,20 @@ final class Compaction {
     request.setHighestWriteId(plan.highestWriteId());
     // The cleaner deletes files as this user, and fails if no user is set.
     request.setRunas(owner.get());
-    queue.begin(request, open.id());
+    queue.begin(request, openTransaction.id());
     if (plan.action() != Action.CLEAN) {
-      CompactionOutput output = new CompactionOutput(context, plan, open.id());
+      CompactionOutput output = new CompactionOutput(context, plan, openTransaction.id());
       uncommitted = output;
       output.write();
       // Verifies that the transaction is still open. If it had ended, the cleaner could have
       // deleted input files before they were listed, and the output would lack rows.
-      open.heartbeat();
+      openTransaction.heartbeat();
       output.publish();
     }
     return Optional.empty();
   }
 
-  private Optional<PartitionSnapshot> partition(TableSnapshot table) {
+  private Optional<PartitionSnapshot> findPartition(TableSnapshot table) {
     if (!request.isSetPartitionname()) {
       return Optional.of(MetastoreObjects.whole(table));
     }
@@ -184,7 +186,7 @@ final class Compaction {
   }
 
   /** Returns the owner of a directory; empty if the directory does not exist. */
-  private Optional<String> owner(Path directory, TableSnapshot table) {
+  private Optional<String> findOwner(Path directory, TableSnapshot table) {
     FileStatus status;
     try {
       status = services.hdfs().statusOrNull(directory);
@@ -194,12 +196,12 @@ final class Compaction {
       }
       // With impersonation, the service user may lack access to the parent directories. Retries as
       // the owner of the table.
-      status = as(table.owner()).statusOrNull(directory);
+      status = hdfsAs(table.owner()).statusOrNull(directory);
     }
     return Optional.ofNullable(status).map(FileStatus::getOwner);
   }
 
-  private HdfsAccess as(String user) {
+  private HdfsAccess hdfsAs(String user) {
     HdfsAccess hdfs = services.hdfs();
     return user.equals(services.user()) ? hdfs : hdfs.as(hdfs.effectiveUser(user));
   }
@@ -207,12 +209,12 @@ final class Compaction {
   private void fail(Throwable cause) {
     LOG.warn("Compaction {} of {} failed", request.getId(), name, cause);
     CompactionOutput output = uncommitted;
-    CompactionTransaction open = transaction;
+    CompactionTransaction openTransaction = transaction;
     if (output != null) {
-      attempt("delete its files", output::discard);
+      runCleanupStep("delete its files", output::discard);
     }
-    if (open != null) {
-      attempt("abort its transaction", open::abort);
+    if (openTransaction != null) {
+      runCleanupStep("abort its transaction", openTransaction::abort);
     }
     // Records only the class name of other exceptions, because the message of a library may contain
     // row values.
@@ -223,20 +225,24 @@ final class Compaction {
             : cause.getClass().getSimpleName() + "; see the log of " + services.coordinator());
   }
 
-  private void attempt(String what, Runnable step) {
+  private void runCleanupStep(String stepDescription, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {
-      LOG.warn("Compaction {} could not {}: {}", request.getId(), what, HdfsAccess.firstLine(e));
+      LOG.warn(
+          "Compaction {} could not {}: {}",
+          request.getId(),
+          stepDescription,
+          HdfsAccess.firstLine(e));
     }
   }
 
   /** Keeps the transaction open, and stops the compaction if somebody has aborted it. */
   void heartbeat() {
-    CompactionTransaction open = transaction;
+    CompactionTransaction openTransaction = transaction;
     try {
-      if (open != null) {
-        open.heartbeat();
+      if (openTransaction != null) {
+        openTransaction.heartbeat();
       }
     } catch (NyalaException e) {
       if (e.getCause() instanceof TxnAbortedException

@@ -24,9 +24,9 @@ import org.apache.hadoop.hive.common.ValidTxnList;
  * output is therefore written into a hidden directory and renamed only when it is complete.
  */
 final class CompactionOutput {
-  private static final String STAGING = "_tmp.nyala-compaction-";
+  private static final String STAGING_PREFIX = "_tmp.nyala-compaction-";
   private static final Pattern STAGING_NAME =
-      Pattern.compile(Pattern.quote(STAGING) + "(\\d{1,18})");
+      Pattern.compile(Pattern.quote(STAGING_PREFIX) + "(\\d{1,18})");
 
   private final CompactionContext context;
   private final HdfsAccess hdfs;
@@ -40,7 +40,7 @@ final class CompactionOutput {
     this.hdfs = context.hdfs();
     this.plan = plan;
     this.transaction = transaction;
-    this.staging = new Path(plan.directory(), STAGING + transaction);
+    this.staging = new Path(plan.directory(), STAGING_PREFIX + transaction);
   }
 
   /** Writes the results into the hidden directory. */
@@ -62,9 +62,10 @@ final class CompactionOutput {
     ValidTxnList transactions = plan.visible().transactions();
     for (FileStatus entry : hdfs.fileSystem(staging).listStatus(plan.directory())) {
       Matcher name = STAGING_NAME.matcher(entry.getPath().getName());
-      long other = name.matches() ? Long.parseLong(name.group(1)) : transaction;
-      if (other != transaction
-          && (transactions.isTxnValid(other) || transactions.isTxnAborted(other))) {
+      long ownerTransaction = name.matches() ? Long.parseLong(name.group(1)) : transaction;
+      if (ownerTransaction != transaction
+          && (transactions.isTxnValid(ownerTransaction)
+              || transactions.isTxnAborted(ownerTransaction))) {
         hdfs.delete(entry.getPath());
       }
     }
@@ -72,7 +73,7 @@ final class CompactionOutput {
 
   /** Returns the staging path of a file in the output directory of the given kind. */
   Path file(Kind kind, String name) {
-    return new Path(staged(kind), name);
+    return new Path(stagingDirectory(kind), name);
   }
 
   /**
@@ -102,11 +103,11 @@ final class CompactionOutput {
    * Returns the staging directory for one kind of output. Hive cannot mistake its name for that of
    * a write directory when it lists a table recursively.
    */
-  private Path staged(Kind kind) {
+  private Path stagingDirectory(Kind kind) {
     return new Path(staging, kind == Kind.DELETE_DELTA ? "keys" : "rows");
   }
 
-  private Path published(Kind kind) {
+  private Path finalDirectory(Kind kind) {
     return new Path(plan.directory(), plan.name(kind, transaction));
   }
 
@@ -120,7 +121,7 @@ final class CompactionOutput {
       CompactionPlan.requireNoOtherCompaction(content, plan.visible().transactions());
     }
     for (Kind kind : plan.outputs()) {
-      move(staged(kind), published(kind));
+      move(stagingDirectory(kind), finalDirectory(kind));
     }
     hdfs.delete(staging);
   }
@@ -135,7 +136,7 @@ final class CompactionOutput {
   /** Deletes everything that was written. Must not be called once a commit has been sent. */
   void discard() {
     for (Kind kind : plan.outputs()) {
-      hdfs.delete(published(kind));
+      hdfs.delete(finalDirectory(kind));
     }
     hdfs.delete(staging);
   }

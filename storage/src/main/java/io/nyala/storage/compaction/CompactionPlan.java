@@ -59,29 +59,34 @@ record CompactionPlan(
       return withoutOutput(Action.NOTHING, directory, committed);
     }
     requireNoOtherCompaction(content, committed.transactions());
-    long highest = belowSharedDirectories(content, lastClosed(committed.writes()));
+    long highest = lowerToDirectoryBoundary(content, highestClosedWriteId(committed.writes()));
     VisibleWrites visible = upTo(committed, highest);
-    if (highest <= 0 || content.writes().stream().anyMatch(d -> replaces(d, highest, committed))) {
+    if (highest <= 0
+        || content.writes().stream().anyMatch(d -> isCommittedBaseAfter(d, highest, committed))) {
       return withoutOutput(Action.NOTHING, directory, visible);
     }
     VisibleDirectories chosen = files.choose(directory, content, visible);
     List<DataFile> originals = chosen.base().isPresent() ? List.of() : content.files();
-    List<WriteDirectory> all = new ArrayList<>(chosen.base().stream().toList());
-    all.addAll(chosen.deltas());
+    List<WriteDirectory> inputDirectories = new ArrayList<>(chosen.base().stream().toList());
+    inputDirectories.addAll(chosen.deltas());
     // If one delta already spans all writes, a minor compaction would create a second directory
     // with the same range. Its aborted rows can only be removed by a major compaction.
-    boolean merged = chosen.deltas().stream().anyMatch(delta -> spansAll(delta, chosen.deltas()));
+    boolean isAlreadyMerged =
+        chosen.deltas().stream().anyMatch(delta -> spansAll(delta, chosen.deltas()));
     boolean hasAborted = chosen.deltas().stream().anyMatch(d -> hasAbortedRows(d, visible));
-    if (major ? !originals.isEmpty() || !chosen.deltas().isEmpty() : merged && hasAborted) {
-      return new CompactionPlan(Action.MAJOR, directory, visible, all, originals);
+    if (major
+        ? !originals.isEmpty() || !chosen.deltas().isEmpty()
+        : isAlreadyMerged && hasAborted) {
+      return new CompactionPlan(Action.MAJOR, directory, visible, inputDirectories, originals);
     }
-    if (!major && !merged && (chosen.deltas().size() > 1 || hasAborted)) {
+    if (!major && !isAlreadyMerged && (chosen.deltas().size() > 1 || hasAborted)) {
       return new CompactionPlan(Action.MINOR, directory, visible, chosen.deltas(), List.of());
     }
-    boolean leftovers =
+    boolean hasObsoleteFiles =
         originals.size() < content.files().size()
-            || content.writes().stream().anyMatch(d -> d.last() <= highest && !all.contains(d));
-    return withoutOutput(leftovers ? Action.CLEAN : Action.NOTHING, directory, visible);
+            || content.writes().stream()
+                .anyMatch(d -> d.last() <= highest && !inputDirectories.contains(d));
+    return withoutOutput(hasObsoleteFiles ? Action.CLEAN : Action.NOTHING, directory, visible);
   }
 
   /**
@@ -89,13 +94,14 @@ record CompactionPlan(
    * partitions.
    */
   static CompactionPlan cleaning(Path directory, VisibleWrites committed) {
-    long highest = lastClosed(committed.writes());
+    long highest = highestClosedWriteId(committed.writes());
     return withoutOutput(
         highest > 0 ? Action.CLEAN : Action.NOTHING, directory, upTo(committed, highest));
   }
 
-  private static CompactionPlan withoutOutput(Action action, Path place, VisibleWrites visible) {
-    return new CompactionPlan(action, place, visible, List.of(), List.of());
+  private static CompactionPlan withoutOutput(
+      Action action, Path directory, VisibleWrites visible) {
+    return new CompactionPlan(action, directory, visible, List.of(), List.of());
   }
 
   /**
@@ -107,8 +113,10 @@ record CompactionPlan(
    */
   static void requireNoOtherCompaction(Content content, ValidTxnList transactions) {
     for (WriteDirectory write : content.writes()) {
-      long other = write.compaction();
-      if (other != 0 && !transactions.isTxnValid(other) && !transactions.isTxnAborted(other)) {
+      long compactionTransaction = write.compaction();
+      if (compactionTransaction != 0
+          && !transactions.isTxnValid(compactionTransaction)
+          && !transactions.isTxnAborted(compactionTransaction)) {
         throw new NyalaException(
             ErrorCode.STALE_SNAPSHOT,
             "Another compaction has written " + write.name() + " at the same time; try again");
@@ -117,7 +125,7 @@ record CompactionPlan(
   }
 
   /** Returns the greatest write id up to which every write is committed or aborted. */
-  private static long lastClosed(ValidWriteIdList writes) {
+  private static long highestClosedWriteId(ValidWriteIdList writes) {
     long last = writes.getHighWatermark();
     for (long invalid : writes.getInvalidWriteIds()) {
       if (!writes.isWriteIdAborted(invalid)) {
@@ -132,7 +140,7 @@ record CompactionPlan(
    * that id. A streaming client puts several writes into one file, which can only be replaced as a
    * whole.
    */
-  private static long belowSharedDirectories(Content content, long limit) {
+  private static long lowerToDirectoryBoundary(Content content, long limit) {
     long highest = limit;
     for (boolean lowered = true; lowered; ) {
       lowered = false;
@@ -150,7 +158,8 @@ record CompactionPlan(
    * Returns whether a directory is a committed base with a write id above {@code highest}. Such a
    * base supersedes the earlier directories, which the cleaner may already have partly deleted.
    */
-  private static boolean replaces(WriteDirectory write, long highest, VisibleWrites committed) {
+  private static boolean isCommittedBaseAfter(
+      WriteDirectory write, long highest, VisibleWrites committed) {
     return write.kind() == Kind.BASE
         && write.last() > highest
         && (write.compaction() == 0

@@ -28,7 +28,7 @@ public final class CompactionQueue {
   public static final String WORKING = "working";
 
   /** The version string that is sent to the metastore, whose metrics group workers by version. */
-  private static final String VERSION = "nyala";
+  private static final String WORKER_VERSION = "nyala";
 
   private final MetastoreClient client;
   private final String coordinator;
@@ -53,14 +53,14 @@ public final class CompactionQueue {
         new CompactionRequest(
             table.database(), table.table(), major ? CompactionType.MAJOR : CompactionType.MINOR);
     request.setPartitionname(partition.isEmpty() ? null : partition);
-    request.setPoolName(stored(pool));
+    request.setPoolName(toStoredPoolName(pool));
     // Hive's SHOW COMPACTIONS recognizes manual requests by the suffix "-manual".
     request.setInitiatorId(coordinator + "-manual");
-    request.setInitiatorVersion(VERSION);
+    request.setInitiatorVersion(WORKER_VERSION);
     return client.change("compaction of " + table, c -> c.compact2(request));
   }
 
-  private static @Nullable String stored(String pool) {
+  private static @Nullable String toStoredPoolName(String pool) {
     return pool.isBlank() || pool.equals(DEFAULT_POOL) ? null : pool;
   }
 
@@ -85,8 +85,8 @@ public final class CompactionQueue {
   Optional<CompactionInfoStruct> take(String worker, String pool) {
     FindNextCompactRequest request = new FindNextCompactRequest();
     request.setWorkerId(worker);
-    request.setWorkerVersion(VERSION);
-    request.setPoolName(stored(pool));
+    request.setWorkerVersion(WORKER_VERSION);
+    request.setPoolName(toStoredPoolName(pool));
     return client.change(
         "next compaction", c -> Optional.ofNullable(c.find_next_compact2(request).getCi()));
   }

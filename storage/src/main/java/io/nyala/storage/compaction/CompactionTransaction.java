@@ -104,7 +104,7 @@ final class CompactionTransaction {
     GetOpenTxnsRequest open = new GetOpenTxnsRequest();
     open.setExcludeTxnTypes(List.of(TxnType.READ_ONLY));
     ValidTxnList transactions =
-        upToThis(client.read("open transactions", c -> c.get_open_txns_req(open)));
+        transactionsUpToOwnId(client.read("open transactions", c -> c.get_open_txns_req(open)));
     GetValidWriteIdsRequest request = new GetValidWriteIdsRequest(List.of(table.toString()));
     request.setValidTxnList(transactions.writeToString());
     return client.read(
@@ -116,14 +116,14 @@ final class CompactionTransaction {
                     c.get_valid_write_ids(request).getTblValidWriteIds().get(0))));
   }
 
-  private ValidTxnList upToThis(GetOpenTxnsResponse response) {
+  private ValidTxnList transactionsUpToOwnId(GetOpenTxnsResponse response) {
     // The ids in the response are sorted. Bit i of abortedBits is set if the transaction at
     // position i is aborted.
     long[] invalid =
         response.getOpen_txns().stream().mapToLong(Long::longValue).filter(t -> t <= id).toArray();
     BitSet aborted = BitSet.valueOf(response.getAbortedBits()).get(0, invalid.length);
-    int own = invalid.length - 1;
-    if (own < 0 || invalid[own] != id || aborted.get(own)) {
+    int ownIndex = invalid.length - 1;
+    if (ownIndex < 0 || invalid[ownIndex] != id || aborted.get(ownIndex)) {
       throw new NyalaException(
           ErrorCode.METASTORE_ERROR, "The metastore has ended transaction " + id + "; try again");
     }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CompactionWorkers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionWorkers.class);
-  private static final String STOPPED = "The coordinator was stopped during the compaction";
+  private static final String STOPPED_MESSAGE = "The coordinator was stopped during the compaction";
 
   /**
    * Interval between transaction heartbeats. It must be much shorter than {@code hive.txn.timeout},
@@ -38,12 +38,12 @@ public final class CompactionWorkers implements AutoCloseable {
   private static final long STOP_SECONDS = 10;
 
   /** All compactions together may use the maximum heap size divided by this number. */
-  private static final int HEAP_SHARE = 4;
+  private static final int HEAP_DIVISOR = 4;
 
   private final CompactionServices services;
   private final CompactionQueue queue;
   private final Semaphore wakeUps = new Semaphore(0);
-  private final AtomicBoolean unsupported = new AtomicBoolean();
+  private final AtomicBoolean metastoreUnsupported = new AtomicBoolean();
 
   // guarded by this
   private final List<Thread> threads = new ArrayList<>();
@@ -64,9 +64,10 @@ public final class CompactionWorkers implements AutoCloseable {
   /**
    * Starts the configured number of workers. Called at most once.
    *
-   * @param accounts creates the memory account of one compaction, with a limit in bytes
+   * @param memoryFactory creates the memory account of one compaction, with a limit in bytes
    */
-  public synchronized void start(CompactionConfig config, LongFunction<MemoryContext> accounts) {
+  public synchronized void start(
+      CompactionConfig config, LongFunction<MemoryContext> memoryFactory) {
     if (config.threads() == 0) {
       return;
     }
@@ -75,7 +76,7 @@ public final class CompactionWorkers implements AutoCloseable {
       // The id must not begin with the host name: when a metastore starts, it revokes the requests
       // of all workers whose ids begin with its own host name.
       String worker = "nyala@" + services.coordinator() + "-" + i;
-      threads.add(start("compaction-" + i, () -> work(worker, config, accounts)));
+      threads.add(start("compaction-" + i, () -> work(worker, config, memoryFactory)));
     }
     threads.add(start("compaction-heartbeats", this::sendHeartbeats));
   }
@@ -88,7 +89,7 @@ public final class CompactionWorkers implements AutoCloseable {
 
   /** Returns the pool of these workers, or the default pool if they do not run. */
   public synchronized String pool() {
-    return unsupported.get() ? CompactionQueue.DEFAULT_POOL : pool;
+    return metastoreUnsupported.get() ? CompactionQueue.DEFAULT_POOL : pool;
   }
 
   /** Makes a waiting worker look for a request at once. */
@@ -98,31 +99,32 @@ public final class CompactionWorkers implements AutoCloseable {
     }
   }
 
-  private void work(String worker, CompactionConfig config, LongFunction<MemoryContext> accounts) {
-    long heap = Runtime.getRuntime().maxMemory() / HEAP_SHARE / config.threads();
+  private void work(
+      String worker, CompactionConfig config, LongFunction<MemoryContext> memoryFactory) {
+    long heapBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / config.threads();
     // After a restart or a lost response, the queue may list a request as assigned to this worker
     // although the worker is not running it.
-    boolean inDoubt = true;
-    boolean reported = false;
-    while (!isClosed() && !unsupported.get()) {
+    boolean mayHaveOrphanedRequests = true;
+    boolean failureLogged = false;
+    while (!isClosed() && !metastoreUnsupported.get()) {
       boolean busy = false;
       try {
-        if (inDoubt) {
-          queue.takenBy(worker).forEach(lost -> queue.markFailed(lost, STOPPED));
-          inDoubt = false;
+        if (mayHaveOrphanedRequests) {
+          queue.takenBy(worker).forEach(orphaned -> queue.markFailed(orphaned, STOPPED_MESSAGE));
+          mayHaveOrphanedRequests = false;
         }
         Optional<CompactionInfoStruct> request = queue.take(worker, config.pool());
         if (request.isPresent()) {
-          try (MemoryContext memory = accounts.apply(heap)) {
+          try (MemoryContext memory = memoryFactory.apply(heapBytes)) {
             run(new Compaction(services, request.get(), memory));
           }
           busy = true;
         }
-        reported = false;
+        failureLogged = false;
       } catch (RuntimeException e) {
-        report(e, reported);
-        inDoubt = true;
-        reported = true;
+        logFailure(e, failureLogged);
+        mayHaveOrphanedRequests = true;
+        failureLogged = true;
       }
       try {
         boolean unused = busy || wakeUps.tryAcquire(config.pollMillis(), TimeUnit.MILLISECONDS);
@@ -132,15 +134,15 @@ public final class CompactionWorkers implements AutoCloseable {
     }
   }
 
-  private void report(RuntimeException e, boolean again) {
+  private void logFailure(RuntimeException e, boolean alreadyLogged) {
     if (e.getCause() instanceof TApplicationException unknown
         && unknown.getType() == TApplicationException.UNKNOWN_METHOD) {
-      if (!unsupported.getAndSet(true)) {
+      if (!metastoreUnsupported.getAndSet(true)) {
         LOG.warn(
             "The metastore is older than Hive 4 and has no calls for compaction workers. This"
                 + " coordinator leaves compactions to Hive; set nyala.compaction.threads to 0");
       }
-    } else if (!again) {
+    } else if (!alreadyLogged) {
       LOG.warn("Cannot use the metastore's queue of compactions: {}", HdfsAccess.firstLine(e));
     }
   }
@@ -149,7 +151,7 @@ public final class CompactionWorkers implements AutoCloseable {
     synchronized (this) {
       running.add(compaction);
       if (closed) {
-        compaction.cancel(STOPPED);
+        compaction.cancel(STOPPED_MESSAGE);
       }
     }
     try {
@@ -167,7 +169,7 @@ public final class CompactionWorkers implements AutoCloseable {
 
   private void sendHeartbeats() {
     while (true) {
-      List<Compaction> now;
+      List<Compaction> runningNow;
       synchronized (this) {
         try {
           long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(HEARTBEAT_SECONDS);
@@ -180,9 +182,9 @@ public final class CompactionWorkers implements AutoCloseable {
         if (closed) {
           return;
         }
-        now = List.copyOf(running);
+        runningNow = List.copyOf(running);
       }
-      now.forEach(Compaction::heartbeat);
+      runningNow.forEach(Compaction::heartbeat);
     }
   }
 
@@ -197,7 +199,7 @@ public final class CompactionWorkers implements AutoCloseable {
       started = List.copyOf(threads);
       stopped = List.copyOf(running);
     }
-    stopped.forEach(compaction -> compaction.cancel(STOPPED));
+    stopped.forEach(compaction -> compaction.cancel(STOPPED_MESSAGE));
     wakeUps.release(started.size());
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);
     try {

@@ -39,14 +39,14 @@ final class EventCompaction {
    * The memory limit is divided by this number. The writer, the readers of rows and the readers of
    * deletes each get one share.
    */
-  private static final int SHARES = 4;
+  private static final int MEMORY_SHARES = 4;
 
   private final CompactionContext context;
   private final CompactionPlan plan;
   private final CompactionOutput output;
   private final OrcEventFiles orc;
   private final TransactionalFiles files;
-  private final long share;
+  private final long memoryShareBytes;
   private final Map<Integer, Bucket> buckets = new TreeMap<>();
 
   private record Bucket(List<EventFile> rows, List<EventFile> deletes) {}
@@ -66,7 +66,7 @@ final class EventCompaction {
     this.orc =
         new OrcEventFiles(context.hdfs(), context.config(), context.table().columns(), properties);
     this.files = context.files();
-    this.share = context.memory().effectiveLimit() / SHARES;
+    this.memoryShareBytes = context.memory().effectiveLimit() / MEMORY_SHARES;
   }
 
   void run() throws IOException {
@@ -91,7 +91,7 @@ final class EventCompaction {
     for (VersionedFile versioned : files.withKeys(input, found, plan.visible())) {
       DataFile file = versioned.file();
       RowVersions keys = versioned.versions().orElseThrow();
-      int number =
+      int bucketNumber =
           TransactionalFiles.bucketOfKeyedFile(file)
               .orElseGet(() -> TransactionalFiles.bucketOfKeylessFile(file).orElseThrow());
       if (file.length() > 0) {
@@ -106,7 +106,7 @@ final class EventCompaction {
                   + file.path()
                   + " would get the id of an aborted write; try again after the cleaner has run");
         }
-        bucket(number).rows().add(events);
+        bucket(bucketNumber).rows().add(events);
       }
     }
   }
@@ -114,26 +114,29 @@ final class EventCompaction {
   private void addDeletes(List<DataFile> found) throws IOException {
     for (DataFile file : found) {
       if (file.length() > 0) {
-        int number =
+        int bucketNumber =
             TransactionalFiles.bucketOfKeyedFile(file)
                 .orElseThrow(
                     () ->
                         new NyalaException(
                             ErrorCode.NOT_SUPPORTED,
                             "File " + file.path() + " has no bucket number in its name"));
-        bucket(number).deletes().add(inspect(new Path(file.path()), file.length(), null, true));
+        bucket(bucketNumber)
+            .deletes()
+            .add(inspect(new Path(file.path()), file.length(), null, true));
       }
     }
   }
 
-  private Bucket bucket(int number) {
-    return buckets.computeIfAbsent(number, key -> new Bucket(new ArrayList<>(), new ArrayList<>()));
+  private Bucket bucket(int bucketNumber) {
+    return buckets.computeIfAbsent(
+        bucketNumber, key -> new Bucket(new ArrayList<>(), new ArrayList<>()));
   }
 
   private EventFile inspect(Path path, long length, @Nullable RowVersions keys, boolean deletes)
       throws IOException {
     context.cancellation().check();
-    return EventFile.inspect(orc, path, length, keys, deletes, 2 * share);
+    return EventFile.inspect(orc, path, length, keys, deletes, 2 * memoryShareBytes);
   }
 
   private void compact(String name, Bucket bucket) throws IOException {
@@ -142,8 +145,8 @@ final class EventCompaction {
     // Keeps the hybrid Julian/Gregorian calendar if all inputs use it. Old dates are then copied
     // unchanged, which matters for readers that do not convert between calendars.
     boolean proleptic = !bucket.rows().stream().allMatch(EventFile::hybrid);
-    List<EventFile> rows = reduce(bucket.rows(), proleptic);
-    List<EventFile> deletes = reduce(bucket.deletes(), proleptic);
+    List<EventFile> rows = mergeUntilOpenable(bucket.rows(), proleptic);
+    List<EventFile> deletes = mergeUntilOpenable(bucket.deletes(), proleptic);
     if (plan.action() == Action.MAJOR) {
       merge(rows, deletes, proleptic, output.file(Kind.BASE, name));
     } else {
@@ -154,27 +157,29 @@ final class EventCompaction {
   }
 
   /** Merges the smallest files into scratch files until the remaining ones can be open together. */
-  private List<EventFile> reduce(List<EventFile> all, boolean proleptic) throws IOException {
-    PriorityQueue<EventFile> left =
+  private List<EventFile> mergeUntilOpenable(List<EventFile> all, boolean proleptic)
+      throws IOException {
+    PriorityQueue<EventFile> remaining =
         new PriorityQueue<>(
             Comparator.comparingLong(EventFile::length).thenComparing(EventFile::path));
-    left.addAll(all);
+    remaining.addAll(all);
     while (true) {
       List<EventFile> group = new ArrayList<>();
-      long heap = 0;
-      while (!left.isEmpty()
+      long groupHeapBytes = 0;
+      while (!remaining.isEmpty()
           && group.size() < MAX_OPEN_FILES
-          && (group.size() < 2 || heap + left.element().heapBytes() <= share)) {
-        heap += left.element().heapBytes();
-        group.add(left.remove());
+          && (group.size() < 2
+              || groupHeapBytes + remaining.element().heapBytes() <= memoryShareBytes)) {
+        groupHeapBytes += remaining.element().heapBytes();
+        group.add(remaining.remove());
       }
-      if (left.isEmpty()) {
+      if (remaining.isEmpty()) {
         return group;
       }
       Path scratch = output.scratchFile();
       if (merge(group, List.of(), proleptic, scratch)) {
         long length = context.hdfs().fileSystem(scratch).getFileStatus(scratch).getLen();
-        left.add(inspect(scratch, length, null, group.get(0).deletes()));
+        remaining.add(inspect(scratch, length, null, group.get(0).deletes()));
       }
     }
   }
@@ -187,7 +192,8 @@ final class EventCompaction {
       return false;
     }
     EventWriter.Settings settings =
-        new EventWriter.Settings(sources.stream().anyMatch(EventFile::deletes), proleptic, share);
+        new EventWriter.Settings(
+            sources.stream().anyMatch(EventFile::deletes), proleptic, memoryShareBytes);
     long rows;
     try (EventMerge merge = new EventMerge(context.cancellation(), plan.highestWriteId());
         EventWriter writer =

@@ -42,7 +42,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   private final ValidWriteIdList visible;
 
   /** The batch in the schema with which the file is read. */
-  private final VectorizedRowBatch read;
+  private final VectorizedRowBatch fileBatch;
 
   /** The same vectors in the schema of events. */
   private final VectorizedRowBatch events;
@@ -57,7 +57,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   private long rowId;
 
   // The write id of the current event, and whether that write is committed.
-  private long version = -1;
+  private long eventWriteId = -1;
   private boolean committed;
 
   private EventCursor(OrcEventFiles orc, EventFile file, Reader reader, ValidWriteIdList visible)
@@ -68,16 +68,16 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     int size = batchRows(reader);
     this.events = batch(orc.eventSchema(), size);
     if (file.deletes()) {
-      this.read = batch(reader.getSchema(), size);
-      System.arraycopy(read.cols, 0, events.cols, 0, KEY_COLUMNS);
+      this.fileBatch = batch(reader.getSchema(), size);
+      System.arraycopy(fileBatch.cols, 0, events.cols, 0, KEY_COLUMNS);
       ColumnVector row = events.cols[KEY_COLUMNS];
       row.noNulls = false;
       Arrays.fill(row.isNull, true);
     } else if (file.keys() != null) {
-      this.read = batch(orc.rowSchema(), size);
-      events.cols[KEY_COLUMNS] = new StructColumnVector(size, read.cols);
+      this.fileBatch = batch(orc.rowSchema(), size);
+      events.cols[KEY_COLUMNS] = new StructColumnVector(size, fileBatch.cols);
     } else {
-      this.read = events;
+      this.fileBatch = events;
     }
     this.records =
         file.deletes() ? orc.readKeys(reader, file.path()) : orc.readRows(reader, file.path());
@@ -131,49 +131,50 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
 
   /** Moves to the next event. Returns false at the end of the file. */
   boolean advance() throws IOException {
-    if (++position >= events.size && !load()) {
+    if (++position >= events.size && !loadNextBatch()) {
       return false;
     }
     long nextWriteId = keys[1][position];
     long nextBucket = keys[2][position];
     long nextRowId = keys[3][position];
     if (compareTo(nextWriteId, nextBucket, nextRowId) > 0) {
-      throw damaged("is not sorted by the keys of its rows");
+      throw corruptFileError("is not sorted by the keys of its rows");
     }
     if (keys[0][position] != (file.deletes() ? DELETE : INSERT)) {
-      throw damaged("has events of the kind " + keys[0][position] + ", as Hive 2 stored them");
+      throw corruptFileError(
+          "has events of the kind " + keys[0][position] + ", as Hive 2 stored them");
     }
     writeId = nextWriteId;
     bucket = nextBucket;
     rowId = nextRowId;
-    if (keys[4][position] != version) {
-      version = keys[4][position];
-      committed = visible.isWriteIdValid(version);
+    if (keys[4][position] != eventWriteId) {
+      eventWriteId = keys[4][position];
+      committed = visible.isWriteIdValid(eventWriteId);
     }
     return true;
   }
 
-  private boolean load() throws IOException {
-    if (!records.nextBatch(read)) {
+  private boolean loadNextBatch() throws IOException {
+    if (!records.nextBatch(fileBatch)) {
       if (rowsRead != file.rows()) {
-        throw damaged("ends after " + rowsRead + " of its " + file.rows() + " rows");
+        throw corruptFileError("ends after " + rowsRead + " of its " + file.rows() + " rows");
       }
       return false;
     }
-    events.size = read.size;
-    RowVersions computed = file.keys();
+    events.size = fileBatch.size;
+    RowVersions derivedKeys = file.keys();
     for (int i = 0; i < KEY_COLUMNS; i++) {
       LongColumnVector column = (LongColumnVector) events.cols[i];
       column.flatten(false, null, events.size);
       keys[i] = column.vector;
     }
-    if (computed != null) {
+    if (derivedKeys != null) {
       Arrays.fill(keys[0], INSERT);
-      Arrays.fill(keys[1], computed.writeId());
-      Arrays.fill(keys[2], computed.bucket());
-      Arrays.fill(keys[4], computed.writeId());
+      Arrays.fill(keys[1], derivedKeys.writeId());
+      Arrays.fill(keys[2], derivedKeys.bucket());
+      Arrays.fill(keys[4], derivedKeys.writeId());
       for (int i = 0; i < events.size; i++) {
-        keys[3][i] = computed.firstRow() + rowsRead + i;
+        keys[3][i] = derivedKeys.firstRow() + rowsRead + i;
       }
     }
     rowsRead += events.size;
@@ -181,7 +182,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     return true;
   }
 
-  private NyalaException damaged(String problem) {
+  private NyalaException corruptFileError(String problem) {
     return new NyalaException(
         ErrorCode.CORRUPT_FILE,
         "File " + file.path() + " " + problem + ". Run a major compaction in Hive");

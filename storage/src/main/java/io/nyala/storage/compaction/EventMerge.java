@@ -19,7 +19,7 @@ import org.apache.hadoop.io.IOUtils;
 final class EventMerge implements Closeable {
   private final PriorityQueue<EventCursor> sources = new PriorityQueue<>();
   private final PriorityQueue<EventCursor> deletes = new PriorityQueue<>();
-  private final List<EventCursor> open = new ArrayList<>();
+  private final List<EventCursor> openCursors = new ArrayList<>();
   private final CancellationToken cancellation;
   private final long highestWriteId;
 
@@ -30,7 +30,7 @@ final class EventMerge implements Closeable {
 
   /** Adds a file whose events are copied. The merge closes it. */
   void addSource(EventCursor cursor) throws IOException {
-    open.add(cursor);
+    openCursors.add(cursor);
     if (advanceSource(cursor)) {
       sources.add(cursor);
     }
@@ -38,7 +38,7 @@ final class EventMerge implements Closeable {
 
   /** Adds a file with keys of rows that are not copied. The merge closes it. */
   void addDeletes(EventCursor cursor) throws IOException {
-    open.add(cursor);
+    openCursors.add(cursor);
     advanceDeletes(cursor);
   }
 
@@ -128,6 +128,6 @@ final class EventMerge implements Closeable {
 
   @Override
   public void close() {
-    open.forEach(IOUtils::closeStream);
+    openCursors.forEach(IOUtils::closeStream);
   }
 }

@@ -120,13 +120,13 @@ final class EventWriter implements Closeable {
   long finish() throws IOException {
     // The value holds the numbers of inserts, updates and deletes. Hive skips a delete delta whose
     // number of deletes is 0.
-    metadata("hive.acid.stats", deletes ? "0,0," + rows : rows + ",0,0");
-    metadata("hive.acid.version", "2");
+    addMetadata("hive.acid.stats", deletes ? "0,0," + rows : rows + ",0,0");
+    addMetadata("hive.acid.version", "2");
     writer.close();
     return rows;
   }
 
-  private void metadata(String key, String value) {
+  private void addMetadata(String key, String value) {
     writer.addUserMetadata(key, StandardCharsets.UTF_8.encode(value));
   }
 

@@ -95,7 +95,7 @@ final class InsertOnlyCompaction {
     for (DataFile file : inputs) {
       if (file.length() > 0) {
         buckets
-            .computeIfAbsent(bucket(file), key -> new ArrayList<>())
+            .computeIfAbsent(bucketOf(file), key -> new ArrayList<>())
             .add(split(file.path(), file.length(), file.modificationTime()));
       }
     }
@@ -114,15 +114,15 @@ final class InsertOnlyCompaction {
       for (WrittenFile file : copy(bucket.getValue())) {
         // Keeps the part of the file name that the writer chose, because it may end with the
         // extension of the codec.
-        String rest = file.fileName().substring(file.fileName().indexOf('.') + 1);
+        String nameSuffix = file.fileName().substring(file.fileName().indexOf('.') + 1);
         output.move(
             new Path(file.stagingPath()),
-            output.file(kind, BucketFileNames.name(bucket.getKey(), rest)));
+            output.file(kind, BucketFileNames.name(bucket.getKey(), nameSuffix)));
       }
     }
   }
 
-  private int bucket(DataFile file) {
+  private int bucketOf(DataFile file) {
     if (table.buckets().isEmpty()) {
       return 0;
     }
@@ -147,7 +147,7 @@ final class InsertOnlyCompaction {
         modificationTime,
         0,
         length,
-        readable(),
+        storageForReading(),
         List.of(),
         List.of(),
         List.of(),
@@ -158,7 +158,7 @@ final class InsertOnlyCompaction {
    * Returns the storage format for reading. It includes the schema of an Avro table if that is
    * stored in a table property.
    */
-  private StorageFormat readable() {
+  private StorageFormat storageForReading() {
     String schema = table.parameters().get(AvroTableSchema.LITERAL);
     return schema == null
         ? context.storage()
@@ -183,14 +183,14 @@ final class InsertOnlyCompaction {
     BatchSink sink =
         new HdfsBatchSinkFactory(context.hdfs(), context.config(), Runnable::run)
             .open(write, "0", resources);
-    RowChecksum before = new RowChecksum();
+    RowChecksum inputChecksum = new RowChecksum();
     List<WrittenFile> written;
     try {
       for (Split input : inputs) {
         read(
             input,
             batch -> {
-              before.add(batch);
+              inputChecksum.add(batch);
               await(sink.append(batch));
             });
       }
@@ -199,16 +199,16 @@ final class InsertOnlyCompaction {
       sink.abort();
       throw e;
     }
-    verify(written, before);
+    verify(written, inputChecksum);
     return written;
   }
 
-  private void verify(List<WrittenFile> written, RowChecksum before) {
-    RowChecksum after = new RowChecksum();
+  private void verify(List<WrittenFile> written, RowChecksum inputChecksum) {
+    RowChecksum outputChecksum = new RowChecksum();
     for (WrittenFile file : written) {
-      read(split(file.stagingPath(), file.bytes(), Split.GROWING), after::add);
+      read(split(file.stagingPath(), file.bytes(), Split.GROWING), outputChecksum::add);
     }
-    if (!after.matches(before)) {
+    if (!outputChecksum.matches(inputChecksum)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "The rows would change, because the table's format cannot store them as they were read."

@@ -17,8 +17,8 @@ import java.util.Arrays;
  * rows are divided into batches or encoded in vectors. Used by one thread.
  */
 final class RowChecksum {
-  private static final long ODD = 0x9E3779B97F4A7C15L;
-  private static final long NULL = 0x5851F42D4C957F2DL;
+  private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
+  private static final long NULL_HASH = 0x5851F42D4C957F2DL;
 
   private long rows;
   private long sum;
@@ -26,7 +26,7 @@ final class RowChecksum {
   void add(VectorBatch batch) {
     long[] hashes = new long[batch.size()];
     for (int i = 0; i < batch.columnCount(); i++) {
-      combine(hashes, hashes(batch.column(i)));
+      combine(hashes, hashRows(batch.column(i)));
     }
     for (long hash : hashes) {
       sum = mix(sum, hash);
@@ -39,7 +39,7 @@ final class RowChecksum {
   }
 
   private static long mix(long hash, long value) {
-    long mixed = (hash + value + 1) * ODD;
+    long mixed = (hash + value + 1) * HASH_MULTIPLIER;
     return mixed ^ mixed >>> 29;
   }
 
@@ -50,30 +50,33 @@ final class RowChecksum {
   }
 
   /** Returns a hash for each row of a vector. */
-  private static long[] hashes(Vector vector) {
+  private static long[] hashRows(Vector vector) {
     RowColumn column = RowColumn.of(vector);
     long[] hashes = new long[vector.size()];
     FlatVector values = column.values();
-    long[] parts = values.children().isEmpty() ? hashes : parts(values);
+    long[] nestedHashes = values.children().isEmpty() ? hashes : childHashes(values);
     for (int row = 0; row < hashes.length; row++) {
       int at = column.position(row);
-      hashes[row] = values.isNull(at) ? NULL : hash(values, at, parts);
+      hashes[row] = values.isNull(at) ? NULL_HASH : hash(values, at, nestedHashes);
     }
     return hashes;
   }
 
   /** Returns a hash for each element of arrays or maps, or for the fields of each struct. */
-  private static long[] parts(FlatVector nested) {
-    long[] parts = new long[nested.children().get(0).size()];
+  private static long[] childHashes(FlatVector nested) {
+    long[] nestedHashes = new long[nested.children().get(0).size()];
     for (Vector child : nested.children()) {
-      long[] hashes = hashes(child);
-      parts = parts.length < hashes.length ? Arrays.copyOf(parts, hashes.length) : parts;
-      combine(parts, hashes);
+      long[] hashes = hashRows(child);
+      nestedHashes =
+          nestedHashes.length < hashes.length
+              ? Arrays.copyOf(nestedHashes, hashes.length)
+              : nestedHashes;
+      combine(nestedHashes, hashes);
     }
-    return parts;
+    return nestedHashes;
   }
 
-  private static long hash(FlatVector values, int at, long[] parts) {
+  private static long hash(FlatVector values, int at, long[] nestedHashes) {
     if (values instanceof LongVector longs) {
       return longs.values()[at];
     }
@@ -96,10 +99,10 @@ final class RowChecksum {
     }
     if (values instanceof RangeVector ranges) {
       for (int i = ranges.starts()[at], end = i + ranges.lengths()[at]; i < end; i++) {
-        hash = mix(hash, parts[i]);
+        hash = mix(hash, nestedHashes[i]);
       }
       return hash;
     }
-    return parts[at];
+    return nestedHashes[at];
   }
 }

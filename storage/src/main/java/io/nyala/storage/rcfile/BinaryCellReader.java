@@ -46,20 +46,20 @@ final class BinaryCellReader {
    * @throws DamagedRecordException if the bytes are not a valid value of the type
    */
   Vector read(DataType type, byte[] data, int[] starts, int[] lengths) {
-    FlatVectorBuilder to = new FlatVectorBuilder(type, starts.length);
+    FlatVectorBuilder target = new FlatVectorBuilder(type, starts.length);
     boolean isText = type.isCharacter();
     for (int row = 0; row < starts.length; row++) {
       if (lengths[row] <= 0) {
-        to.setNull(row);
+        target.setNull(row);
       } else if (isText && lengths[row] == 1 && data[starts[row]] == EMPTY_STRING) {
-        to.setBytes(row, data, 0, 0);
+        target.setBytes(row, data, 0, 0);
       } else {
         in.reset(data, starts[row], starts[row] + lengths[row]);
-        decodeValue(type, to, row);
+        decodeValue(type, target, row);
         require(in.remaining() == 0, "a value has more bytes than its type");
       }
     }
-    return to.build();
+    return target.build();
   }
 
   private static void require(boolean condition, String problem) {
@@ -69,51 +69,51 @@ final class BinaryCellReader {
   }
 
   /** Decodes a value. A string or nested value takes all remaining bytes of the cursor. */
-  private void decodeValue(DataType type, FlatVectorBuilder to, int row) {
+  private void decodeValue(DataType type, FlatVectorBuilder target, int row) {
     switch (type.kind()) {
-      case BOOLEAN -> to.setLong(row, in.readNumber(1) == 0 ? 0 : 1);
-      case TINYINT -> to.setLong(row, in.readNumber(1));
-      case SMALLINT -> to.setLong(row, in.readNumber(Short.BYTES));
+      case BOOLEAN -> target.setLong(row, in.readNumber(1) == 0 ? 0 : 1);
+      case TINYINT -> target.setLong(row, in.readNumber(1));
+      case SMALLINT -> target.setLong(row, in.readNumber(Short.BYTES));
       case INT, DATE -> {
         long value = in.readVLong();
         require(value == (int) value, "a number is too large for its type");
-        to.setLong(row, value);
+        target.setLong(row, value);
       }
-      case BIGINT -> to.setLong(row, in.readVLong());
-      case FLOAT -> to.setDouble(row, Float.intBitsToFloat((int) in.readNumber(Float.BYTES)));
-      case DOUBLE -> to.setDouble(row, Double.longBitsToDouble(in.readNumber(Double.BYTES)));
-      case DECIMAL -> decodeDecimal((DecimalType) type, to, row);
-      case TIMESTAMP, TIMESTAMPLOCALTZ -> decodeTimestamp(to, row);
+      case BIGINT -> target.setLong(row, in.readVLong());
+      case FLOAT -> target.setDouble(row, Float.intBitsToFloat((int) in.readNumber(Float.BYTES)));
+      case DOUBLE -> target.setDouble(row, Double.longBitsToDouble(in.readNumber(Double.BYTES)));
+      case DECIMAL -> decodeDecimal((DecimalType) type, target, row);
+      case TIMESTAMP, TIMESTAMPLOCALTZ -> decodeTimestamp(target, row);
       case STRING, VARCHAR, CHAR, BINARY -> {
         int length = in.remaining();
         int start = in.skip(length);
-        to.setBytes(
+        target.setBytes(
             row, in.data(), start, TextLengths.truncatedLength(type, in.data(), start, length));
       }
-      case ARRAY, MAP -> decodeArrayOrMap(type.children(), to, row);
-      case STRUCT -> decodeStruct(type.children(), to, row);
-      case UNION -> decodeUnion(type.children(), to, row);
+      case ARRAY, MAP -> decodeArrayOrMap(type.children(), target, row);
+      case STRUCT -> decodeStruct(type.children(), target, row);
+      case UNION -> decodeUnion(type.children(), target, row);
       default -> throw new DamagedRecordException("RC files have no values of this type");
     }
   }
 
   /** Decodes an element, key, field or member of a nested value. */
-  private void decodePart(DataType type, boolean present, FlatVectorBuilder to, int row) {
+  private void decodePart(DataType type, boolean present, FlatVectorBuilder target, int row) {
     if (!present) {
-      to.setNull(row);
+      target.setNull(row);
     } else if (type.isNested() || type.isCharacter() || type.kind() == TypeKind.BINARY) {
       int outerEnd = in.position() + in.remaining();
       int start = in.skip(type.isNested() ? in.readNumber(Integer.BYTES) : in.readVLong());
       int end = in.position();
       in.reset(in.data(), start, end);
-      decodeValue(type, to, row);
+      decodeValue(type, target, row);
       in.reset(in.data(), end, outerEnd);
     } else {
-      decodeValue(type, to, row);
+      decodeValue(type, target, row);
     }
   }
 
-  private void decodeDecimal(DecimalType type, FlatVectorBuilder to, int row) {
+  private void decodeDecimal(DecimalType type, FlatVectorBuilder target, int row) {
     int scale = in.readCount();
     int length = in.readCount();
     require(
@@ -122,9 +122,9 @@ final class BinaryCellReader {
     if (decimal.isSet() && decimal.mutateEnforcePrecisionScale(type.precision(), type.scale())) {
       halves.store(decimal, type.scale(), high, low, 0);
       wide.set(high[0], low[0]);
-      to.set(row, wide);
+      target.set(row, wide);
     } else {
-      to.setNull(row);
+      target.setNull(row);
     }
   }
 
@@ -133,7 +133,7 @@ final class BinaryCellReader {
    * set, the nanoseconds follow with their digits reversed. If the nanoseconds are stored inverted
    * (negative), the higher bits of the seconds follow too.
    */
-  private void decodeTimestamp(FlatVectorBuilder to, int row) {
+  private void decodeTimestamp(FlatVectorBuilder target, int row) {
     long first = in.readNumber(Integer.BYTES);
     time.seconds = first & Integer.MAX_VALUE;
     long reversed = first < 0 ? in.readVLong() : 0;
@@ -145,7 +145,7 @@ final class BinaryCellReader {
     }
     require(reversed < 1_000_000_000, "a timestamp is invalid");
     time.nanos = reverseDigits((int) reversed);
-    to.set(row, time);
+    target.set(row, time);
   }
 
   /** Reverses the decimal digits of a number that is padded with leading zeros to nine digits. */
@@ -160,40 +160,40 @@ final class BinaryCellReader {
   }
 
   /** Decodes an ARRAY or MAP: the count, a bit for each part that is not NULL, and these parts. */
-  private void decodeArrayOrMap(List<DataType> types, FlatVectorBuilder to, int row) {
+  private void decodeArrayOrMap(List<DataType> types, FlatVectorBuilder target, int row) {
     long parts = (long) in.readCount() * types.size();
     int bits = in.skip((parts + 7) / 8);
-    to.begin(row);
+    target.begin(row);
     for (long i = 0; i < parts; i++) {
       int child = (int) (i % types.size());
       boolean present = (in.data()[bits + (int) (i / 8)] >> (int) (i % 8) & 1) != 0;
-      decodePart(types.get(child), present, to.child(child), to.child(child).add());
+      decodePart(types.get(child), present, target.child(child), target.child(child).add());
     }
-    to.end(row);
+    target.end(row);
   }
 
   /**
    * Decodes a STRUCT. Each group of eight fields begins with a byte that marks the fields that are
    * not NULL. The file may have more or fewer fields than the type.
    */
-  private void decodeStruct(List<DataType> types, FlatVectorBuilder to, int row) {
+  private void decodeStruct(List<DataType> types, FlatVectorBuilder target, int row) {
     long bits = 0;
     for (int i = 0; i < types.size(); i++) {
       if (i % 8 == 0) {
         bits = in.remaining() > 0 ? in.readNumber(1) : 0;
       }
-      decodePart(types.get(i), (bits >> i % 8 & 1) != 0, to.child(i), row);
+      decodePart(types.get(i), (bits >> i % 8 & 1) != 0, target.child(i), row);
     }
     in.skip(in.remaining());
   }
 
   /** Decodes a UNIONTYPE: the tag, and the member unless it is NULL. The first child is the tag. */
-  private void decodeUnion(List<DataType> types, FlatVectorBuilder to, int row) {
+  private void decodeUnion(List<DataType> types, FlatVectorBuilder target, int row) {
     long tag = in.readNumber(1);
     require(tag >= 0 && tag < types.size() - 1, "the tag of a union is invalid");
-    to.child(0).setLong(row, tag);
+    target.child(0).setLong(row, tag);
     for (int i = 1; i < types.size(); i++) {
-      decodePart(types.get(i), i == tag + 1 && in.remaining() > 0, to.child(i), row);
+      decodePart(types.get(i), i == tag + 1 && in.remaining() > 0, target.child(i), row);
     }
   }
 }

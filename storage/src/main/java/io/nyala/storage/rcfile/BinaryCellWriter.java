@@ -55,10 +55,10 @@ final class BinaryCellWriter {
   /**
    * Encodes a value that is not NULL.
    *
-   * @param inner whether the value is part of a nested value; strings and nested values then get a
-   *     length prefix
+   * @param isNestedPart whether the value is part of a nested value; strings and nested values then
+   *     get a length prefix
    */
-  private void writeValue(DataType type, FlatVector values, int position, boolean inner) {
+  private void writeValue(DataType type, FlatVector values, int position, boolean isNestedPart) {
     switch (type.kind()) {
       case BOOLEAN, TINYINT -> out.write((int) ((LongVector) values).values()[position]);
       case SMALLINT -> out.writeNumber(((LongVector) values).values()[position], Short.BYTES);
@@ -73,8 +73,9 @@ final class BinaryCellWriter {
       }
       case DECIMAL -> writeDecimal((DecimalType) type, values, position);
       case TIMESTAMP, TIMESTAMPLOCALTZ -> writeTimestamp((TimestampVector) values, position);
-      case STRING, VARCHAR, CHAR, BINARY -> writeBytes(type, (BytesVector) values, position, inner);
-      case ARRAY, MAP, STRUCT, UNION -> writeNested(type, values, position, inner);
+      case STRING, VARCHAR, CHAR, BINARY ->
+          writeBytes(type, (BytesVector) values, position, isNestedPart);
+      case ARRAY, MAP, STRUCT, UNION -> writeNested(type, values, position, isNestedPart);
       default ->
           throw new NyalaException(
               ErrorCode.NOT_SUPPORTED,
@@ -102,18 +103,18 @@ final class BinaryCellWriter {
   private void writeTimestamp(TimestampVector values, int position) {
     long seconds = values.seconds()[position];
     int reversed = BinaryCellReader.reverseDigits(values.nanos()[position]);
-    boolean isLong = seconds >> 31 != 0;
-    boolean hasMore = isLong || reversed != 0;
-    out.writeNumber(hasMore ? seconds | 1L << 31 : seconds, Integer.BYTES);
-    if (hasMore) {
-      out.writeVLong(isLong ? ~reversed : reversed);
+    boolean hasHighSeconds = seconds >> 31 != 0;
+    boolean hasNanosField = hasHighSeconds || reversed != 0;
+    out.writeNumber(hasNanosField ? seconds | 1L << 31 : seconds, Integer.BYTES);
+    if (hasNanosField) {
+      out.writeVLong(hasHighSeconds ? ~reversed : reversed);
     }
-    if (isLong) {
+    if (hasHighSeconds) {
       out.writeVLong(seconds >> 31);
     }
   }
 
-  private void writeBytes(DataType type, BytesVector values, int position, boolean inner) {
+  private void writeBytes(DataType type, BytesVector values, int position, boolean isNestedPart) {
     int start = values.starts()[position];
     int length = values.lengths()[position];
     int blanks = 0;
@@ -123,7 +124,7 @@ final class BinaryCellWriter {
         blanks -= (values.data()[i] & 0xc0) != 0x80 ? 1 : 0;
       }
     }
-    if (inner) {
+    if (isNestedPart) {
       out.writeVLong((long) length + blanks);
     }
     out.write(values.data(), start, length);
@@ -132,8 +133,8 @@ final class BinaryCellWriter {
     }
   }
 
-  private void writeNested(DataType type, FlatVector values, int position, boolean inner) {
-    if (inner) {
+  private void writeNested(DataType type, FlatVector values, int position, boolean isNestedPart) {
+    if (isNestedPart) {
       out.writeNumber(0, Integer.BYTES);
     }
     int start = out.size();
@@ -147,16 +148,16 @@ final class BinaryCellWriter {
       out.write(tag);
       var unused = writePart(types.get(tag + 1), parts.get(tag + 1), position);
     } else {
-      int bits = 0;
+      int bitmapOffset = 0;
       for (int i = 0; i < types.size(); i++) {
         if (i % 8 == 0) {
-          bits = out.size();
+          bitmapOffset = out.size();
           out.write(0);
         }
-        setPresentBit(writePart(types.get(i), parts.get(i), position), bits, i % 8);
+        setPresentBit(writePart(types.get(i), parts.get(i), position), bitmapOffset, i % 8);
       }
     }
-    if (inner) {
+    if (isNestedPart) {
       out.setInt(start - Integer.BYTES, out.size() - start);
     }
   }
@@ -166,21 +167,23 @@ final class BinaryCellWriter {
     int width = types.size();
     int parts = values.lengths()[position] * width;
     out.writeVLong(values.lengths()[position]);
-    int bits = out.size();
+    int bitmapOffset = out.size();
     for (int i = 0; i < parts; i += 8) {
       out.write(0);
     }
     List<Vector> children = values.children();
     for (int i = 0; i < parts; i++) {
       setPresentBit(
-          writePart(types.get(i % width), children.get(i % width), first + i / width), bits, i);
+          writePart(types.get(i % width), children.get(i % width), first + i / width),
+          bitmapOffset,
+          i);
     }
   }
 
   /** Marks a part as not NULL in the bitmap at the given offset of the output. */
-  private void setPresentBit(boolean present, int bits, int bit) {
+  private void setPresentBit(boolean present, int bitmapOffset, int bit) {
     if (present) {
-      out.array()[bits + bit / 8] |= (byte) (1 << bit % 8);
+      out.array()[bitmapOffset + bit / 8] |= (byte) (1 << bit % 8);
     }
   }
 

@@ -24,16 +24,16 @@ final class CellLengths {
     in.reset(key, start, end);
     long rowsFound = 0;
     long bytesFound = 0;
-    long last = -1;
+    long lastLength = -1;
     while (in.remaining() > 0 && rowsFound <= rows && bytesFound <= bytes) {
       long number = in.readVLong();
-      long times = number < 0 ? ~number : 1;
-      last = number < 0 ? last : number;
-      if (last < 0 || last > bytes || times == 0 || times > rows) {
+      long repeatCount = number < 0 ? ~number : 1;
+      lastLength = number < 0 ? lastLength : number;
+      if (lastLength < 0 || lastLength > bytes || repeatCount == 0 || repeatCount > rows) {
         throw mismatchError();
       }
-      rowsFound += times;
-      bytesFound += times * last;
+      rowsFound += repeatCount;
+      bytesFound += repeatCount * lastLength;
     }
     if (bytesFound != bytes || rowsFound != rows && !absent) {
       throw mismatchError();

@@ -37,7 +37,7 @@ public final class RcFileWriter implements FileWriter {
   private final SyncedOutput out;
   private final BufferedCells[] cells;
   private final FileBytes key = new FileBytes();
-  private final FileBytes packed = new FileBytes();
+  private final FileBytes compressedColumns = new FileBytes();
   private int rowsInGroup;
   private long bytesInGroup;
   private long rows;
@@ -143,16 +143,16 @@ public final class RcFileWriter implements FileWriter {
     out.flush();
     out.pending().release();
     key.release();
-    packed.release();
+    compressedColumns.release();
   }
 
   private void writeGroup() throws IOException {
     key.writeVLong(rowsInGroup);
     for (BufferedCells column : cells) {
-      int start = packed.size();
-      out.appendCompressed(column.values, packed);
+      int start = compressedColumns.size();
+      out.appendCompressed(column.values, compressedColumns);
       column.endRun();
-      key.writeVLong(packed.size() - start);
+      key.writeVLong(compressedColumns.size() - start);
       key.writeVLong(column.values.size());
       key.writeVLong(column.lengths.size());
       key.write(column.lengths);
@@ -161,14 +161,14 @@ public final class RcFileWriter implements FileWriter {
     }
     out.writeMarker();
     FileBytes pending = out.pending();
-    pending.writeNumber((long) key.size() + packed.size(), Integer.BYTES);
+    pending.writeNumber((long) key.size() + compressedColumns.size(), Integer.BYTES);
     pending.writeNumber(key.size(), Integer.BYTES);
     pending.writeNumber(0, Integer.BYTES);
     int start = pending.size();
     out.appendCompressed(key, pending);
     pending.setInt(start - Integer.BYTES, pending.size() - start);
     out.flush();
-    file.write(packed.array(), 0, packed.size());
+    file.write(compressedColumns.array(), 0, compressedColumns.size());
     rowsInGroup = 0;
     bytesInGroup = 0;
   }

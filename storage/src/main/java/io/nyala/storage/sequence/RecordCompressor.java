@@ -70,10 +70,10 @@ final class RecordCompressor implements AutoCloseable {
       int size = Math.min(BLOCK_BYTES, source.size() - start);
       target.writeNumber(size, Integer.BYTES);
       target.writeNumber(0, Integer.BYTES);
-      int room = chunkCompressor.maxCompressedLength(size);
-      byte[] bytes = target.reserve(room);
+      int maxLength = chunkCompressor.maxCompressedLength(size);
+      byte[] bytes = target.reserve(maxLength);
       int length =
-          chunkCompressor.compress(source.array(), start, size, bytes, target.size(), room);
+          chunkCompressor.compress(source.array(), start, size, bytes, target.size(), maxLength);
       target.setInt(target.size() - Integer.BYTES, length);
       target.advance(length);
     }

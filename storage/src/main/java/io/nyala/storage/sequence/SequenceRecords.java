@@ -30,7 +30,7 @@ public final class SequenceRecords {
   private final FileBytes lengths = new FileBytes();
   private final FileBytes values = new FileBytes();
   private final FileBytes keys = new FileBytes();
-  private final FileBytes packed = new FileBytes();
+  private final FileBytes compressed = new FileBytes();
   private int recordsInBlock;
   private long bytesSinceMarker;
 
@@ -47,15 +47,15 @@ public final class SequenceRecords {
    * @throws NyalaException NOT_SUPPORTED for an unknown codec or type of compression
    */
   public static SyncedHeader header(Map<String, String> properties) {
-    String given = properties.getOrDefault(OutputCompression.TYPE, "BLOCK");
-    String type = given.trim().toUpperCase(Locale.ROOT);
+    String configuredType = properties.getOrDefault(OutputCompression.TYPE, "BLOCK");
+    String type = configuredType.trim().toUpperCase(Locale.ROOT);
     if (!List.of("BLOCK", "RECORD", "NONE").contains(type)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Sequence files cannot be written with "
               + OutputCompression.TYPE
               + "='"
-              + given
+              + configuredType
               + "'; use BLOCK, RECORD or NONE");
     }
     Optional<HadoopCodec> codec =
@@ -114,10 +114,10 @@ public final class SequenceRecords {
   }
 
   private void writePart(FileBytes part) throws IOException {
-    packed.reset();
-    out.appendCompressed(part, packed);
-    out.pending().writeVLong(packed.size());
-    out.pending().write(packed);
+    compressed.reset();
+    out.appendCompressed(part, compressed);
+    out.pending().writeVLong(compressed.size());
+    out.pending().write(compressed);
     part.reset();
   }
 
@@ -127,7 +127,7 @@ public final class SequenceRecords {
       writeBlock();
     }
     out.flush();
-    List.of(lengths, values, keys, packed, out.pending()).forEach(FileBytes::release);
+    List.of(lengths, values, keys, compressed, out.pending()).forEach(FileBytes::release);
   }
 
   /** Returns the heap bytes of the buffers. */
@@ -135,7 +135,7 @@ public final class SequenceRecords {
     return (long) lengths.array().length
         + values.array().length
         + keys.array().length
-        + packed.array().length
+        + compressed.array().length
         + out.pending().array().length;
   }
 

@@ -37,7 +37,7 @@ public final class SyncedInput implements Closeable {
   private final byte[] marker = new byte[MARKER_BYTES];
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private final WritableCursor numbers = new WritableCursor();
-  private final FileBytes packed = new FileBytes();
+  private final FileBytes compressedBytes = new FileBytes();
   private final SyncedHeader header;
   private final @Nullable RecordDecompressor decompressor;
 
@@ -139,8 +139,8 @@ public final class SyncedInput implements Closeable {
     if (offset() + length > MAX_HEADER_BYTES) {
       throw new DamagedRecordException("its header is too long");
     }
-    read(length, packed);
-    return new String(packed.array(), 0, length, StandardCharsets.UTF_8);
+    read(length, compressedBytes);
+    return new String(compressedBytes.array(), 0, length, StandardCharsets.UTF_8);
   }
 
   private void findMarker() throws IOException {
@@ -161,18 +161,18 @@ public final class SyncedInput implements Closeable {
 
   /** Moves over the sync markers before the next record. Returns false at the end of the split. */
   public boolean nextRecord() throws IOException {
-    boolean behindMarker = false;
+    boolean afterMarker = false;
     while (!ended && remaining() > 0) {
       recordOffset = offset();
-      boolean escape = readInt() == -1;
+      boolean isMarkerStart = readInt() == -1;
       position -= Integer.BYTES;
-      if (!escape && (behindMarker || !header.hasBlocks())) {
+      if (!isMarkerStart && (afterMarker || !header.hasBlocks())) {
         return true;
       }
       if (!isMarker(consume(MARKER_BYTES))) {
         throw new DamagedRecordException("its sync marker is wrong");
       }
-      behindMarker = true;
+      afterMarker = true;
       ended = recordOffset >= split.start() + split.length();
       if (remaining() == 0 && (header.hasBlocks() || header.isRcFile())) {
         // In block-compressed files and RC files, a record always follows a marker.
@@ -207,8 +207,8 @@ public final class SyncedInput implements Closeable {
     if (decompressor == null) {
       read(length, target);
     } else {
-      read(length, packed);
-      decompressor.decompress(packed, target, Math.min(limit, maxBytes));
+      read(length, compressedBytes);
+      decompressor.decompress(compressedBytes, target, Math.min(limit, maxBytes));
     }
   }
 
@@ -316,7 +316,7 @@ public final class SyncedInput implements Closeable {
 
   /** Returns the heap bytes of the buffers. */
   public long bufferBytes() {
-    return BUFFER_BYTES + (long) packed.array().length;
+    return BUFFER_BYTES + (long) compressedBytes.array().length;
   }
 
   /** Returns the error for damage in the current record, with the name of the file. */

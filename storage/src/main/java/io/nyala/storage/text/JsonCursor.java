@@ -18,8 +18,8 @@ final class JsonCursor {
     end = to;
   }
 
-  MalformedLineException malformedError(String what) {
-    return new MalformedLineException(position, what);
+  MalformedLineException malformedError(String problem) {
+    return new MalformedLineException(position, problem);
   }
 
   /** Returns the next byte that is not white space, without moving past it. */
@@ -115,11 +115,11 @@ final class JsonCursor {
       position++;
     }
     byte first = from < position ? data[from] : 0;
-    boolean known =
+    boolean isValidLiteral =
         first < 'A'
             ? isNumber(from)
             : matches(from, "true") || matches(from, "false") || matches(from, "null");
-    if (!known) {
+    if (!isValidLiteral) {
       position = from;
       throw malformedError("invalid value in the JSON text");
     }
@@ -130,20 +130,20 @@ final class JsonCursor {
    */
   private boolean isNumber(int from) {
     int at = from < position && data[from] == '-' ? from + 1 : from;
-    int whole = endOfDigits(at);
-    boolean valid = whole > at && (whole == at + 1 || data[at] != '0');
-    at = whole;
+    int digitsEnd = endOfDigits(at);
+    boolean valid = digitsEnd > at && (digitsEnd == at + 1 || data[at] != '0');
+    at = digitsEnd;
     if (valid && at < position && data[at] == '.') {
-      whole = endOfDigits(at + 1);
-      valid = whole > at + 1;
-      at = whole;
+      digitsEnd = endOfDigits(at + 1);
+      valid = digitsEnd > at + 1;
+      at = digitsEnd;
     }
     if (valid && at < position && (data[at] | 0x20) == 'e') {
       at++;
       at += at < position && (data[at] == '+' || data[at] == '-') ? 1 : 0;
-      whole = endOfDigits(at);
-      valid = whole > at;
-      at = whole;
+      digitsEnd = endOfDigits(at);
+      valid = digitsEnd > at;
+      at = digitsEnd;
     }
     return valid && at == position;
   }

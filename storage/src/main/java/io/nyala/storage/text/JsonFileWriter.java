@@ -35,7 +35,7 @@ import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
  * (NaN, Infinity) are written as strings, which readers convert back to these numbers.
  */
 public final class JsonFileWriter extends LineFileWriter {
-  private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] HEX_DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
   private final List<DataType> types;
   private final List<String> names;
@@ -126,14 +126,14 @@ public final class JsonFileWriter extends LineFileWriter {
   private void writeText(DataType type, BytesVector bytes, int position) throws IOException {
     int start = bytes.starts()[position];
     byte[] copy = Arrays.copyOfRange(bytes.data(), start, start + bytes.lengths()[position]);
-    if (type instanceof DataType.CharType fixed) {
+    if (type instanceof DataType.CharType charType) {
       int characters = 0;
       // Counts characters: every UTF-8 byte except a continuation byte (10xxxxxx) starts one.
       for (byte b : copy) {
         characters += (b & 0xc0) != 0x80 ? 1 : 0;
       }
       int length = copy.length;
-      copy = Arrays.copyOf(copy, length + Math.max(0, fixed.length() - characters));
+      copy = Arrays.copyOf(copy, length + Math.max(0, charType.length() - characters));
       Arrays.fill(copy, length, copy.length, (byte) ' ');
     }
     writeString(copy);
@@ -228,8 +228,8 @@ public final class JsonFileWriter extends LineFileWriter {
       case '\t' -> writeAscii("\\t");
       default -> {
         writeAscii("\\u00");
-        out.write(HEX[b >> 4]);
-        out.write(HEX[b & 15]);
+        out.write(HEX_DIGITS[b >> 4]);
+        out.write(HEX_DIGITS[b & 15]);
       }
     }
   }

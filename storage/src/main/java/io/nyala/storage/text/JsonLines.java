@@ -44,12 +44,12 @@ final class JsonLines implements LineFormat {
         continue;
       }
       in.reset(data, starts[line], ends[line]);
-      int[] places = members.find(in);
+      int[] valuePositions = members.find(in);
       for (int i = 0; i < columns.length; i++) {
-        if (places[i] < 0) {
+        if (valuePositions[i] < 0) {
           columns[i].setNull(line);
         } else {
-          values.read(places[i], types.get(i), columns[i], line);
+          values.read(valuePositions[i], types.get(i), columns[i], line);
         }
       }
     }

@@ -13,18 +13,18 @@ import java.util.Map;
  * so the name last seen at each position is cached. Not thread-safe.
  */
 final class JsonMemberFinder {
-  private static final int UNWANTED = -1;
+  private static final int NOT_REQUESTED = -1;
 
   private final Map<String, Integer> slots = new HashMap<>();
   private final int[] valuePositions;
   private byte[][] names = new byte[8][];
   private int[] slotOfName = new int[8];
 
-  JsonMemberFinder(List<String> wanted) {
-    for (int i = 0; i < wanted.size(); i++) {
-      slots.put(wanted.get(i).toLowerCase(Locale.ROOT), i);
+  JsonMemberFinder(List<String> requestedNames) {
+    for (int i = 0; i < requestedNames.size(); i++) {
+      slots.put(requestedNames.get(i).toLowerCase(Locale.ROOT), i);
     }
-    valuePositions = new int[wanted.size()];
+    valuePositions = new int[requestedNames.size()];
   }
 
   /**
@@ -38,15 +38,15 @@ final class JsonMemberFinder {
     if (!in.enterContainer('{', '}')) {
       return valuePositions;
     }
-    int place = 0;
+    int memberIndex = 0;
     do {
       in.peek();
       int from = in.position + 1;
       in.skipString();
-      int slot = findSlot(in, place++, from, in.position - 1);
+      int slot = findSlot(in, memberIndex++, from, in.position - 1);
       in.expect(':');
       in.peek();
-      if (slot != UNWANTED) {
+      if (slot != NOT_REQUESTED) {
         valuePositions[slot] = in.position;
       }
       in.skipValue();
@@ -54,21 +54,21 @@ final class JsonMemberFinder {
     return valuePositions;
   }
 
-  private int findSlot(JsonCursor in, int place, int from, int to) {
-    if (place == names.length) {
-      names = Arrays.copyOf(names, 2 * place);
-      slotOfName = Arrays.copyOf(slotOfName, 2 * place);
+  private int findSlot(JsonCursor in, int memberIndex, int from, int to) {
+    if (memberIndex == names.length) {
+      names = Arrays.copyOf(names, 2 * memberIndex);
+      slotOfName = Arrays.copyOf(slotOfName, 2 * memberIndex);
     }
-    byte[] known = names[place];
-    if (known != null && Arrays.equals(known, 0, known.length, in.data, from, to)) {
-      return slotOfName[place];
+    byte[] cachedName = names[memberIndex];
+    if (cachedName != null && Arrays.equals(cachedName, 0, cachedName.length, in.data, from, to)) {
+      return slotOfName[memberIndex];
     }
     byte[] name =
         in.isEscaped(from, to) ? in.unescape(from, to) : Arrays.copyOfRange(in.data, from, to);
     String text = new String(name, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
-    int slot = slots.getOrDefault(text, UNWANTED);
-    names[place] = Arrays.copyOfRange(in.data, from, to);
-    slotOfName[place] = slot;
+    int slot = slots.getOrDefault(text, NOT_REQUESTED);
+    names[memberIndex] = Arrays.copyOfRange(in.data, from, to);
+    slotOfName[memberIndex] = slot;
     return slot;
   }
 }

@@ -151,7 +151,7 @@ final class JsonValues {
    * the first occurrence.
    */
   private void readMap(DataType type, FlatVectorBuilder target, int position) {
-    Map<String, Integer> places = new LinkedHashMap<>();
+    Map<String, Integer> valuePositions = new LinkedHashMap<>();
     if (in.enterContainer('{', '}')) {
       do {
         if (in.peek() != '"') {
@@ -161,13 +161,13 @@ final class JsonValues {
         String name = currentText();
         in.expect(':');
         in.peek();
-        places.put(name, in.position);
+        valuePositions.put(name, in.position);
         in.skipValue();
       } while (in.hasMoreMembers('}'));
     }
     int end = in.position;
     target.begin(position);
-    for (Map.Entry<String, Integer> entry : places.entrySet()) {
+    for (Map.Entry<String, Integer> entry : valuePositions.entrySet()) {
       text = entry.getKey().getBytes(StandardCharsets.UTF_8);
       start = 0;
       length = text.length;
@@ -188,13 +188,13 @@ final class JsonValues {
             struct ->
                 new JsonMemberFinder(
                     struct.fields().stream().map(StructType.Field::name).toList()));
-    int[] places = names.find(in);
+    int[] valuePositions = names.find(in);
     int end = in.position;
-    for (int i = 0; i < places.length; i++) {
-      if (places[i] < 0) {
+    for (int i = 0; i < valuePositions.length; i++) {
+      if (valuePositions[i] < 0) {
         target.child(i).setNull(position);
       } else {
-        read(places[i], type.fields().get(i).type(), target.child(i), position);
+        read(valuePositions[i], type.fields().get(i).type(), target.child(i), position);
       }
     }
     in.position = end;
@@ -304,17 +304,18 @@ final class JsonValues {
     target.set(position, wide);
   }
 
-  private void storeString(FlatVectorBuilder target, int position, int characters, boolean trim) {
+  private void storeString(
+      FlatVectorBuilder target, int position, int maxCharacters, boolean stripsTrailingSpaces) {
     if (!quoted && text[start] != 't' && text[start] != 'f' && !isWhole()) {
       text = Double.toString(Double.parseDouble(currentText())).getBytes(StandardCharsets.US_ASCII);
       start = 0;
       length = text.length;
     }
-    int kept =
-        characters == Integer.MAX_VALUE
+    int truncatedLength =
+        maxCharacters == Integer.MAX_VALUE
             ? length
-            : TextLengths.truncatedLength(text, start, length, characters, trim);
-    target.setBytes(position, text, start, kept);
+            : TextLengths.truncatedLength(text, start, length, maxCharacters, stripsTrailingSpaces);
+    target.setBytes(position, text, start, truncatedLength);
   }
 
   private void storeBinary(FlatVectorBuilder target, int position) {

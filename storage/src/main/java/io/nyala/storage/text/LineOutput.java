@@ -78,16 +78,16 @@ abstract class LineOutput {
   /**
    * Creates an output for lines that end with LF or with the table's record delimiter.
    *
-   * @param empty text to write for header and footer lines
+   * @param fillerLine text to write for header and footer lines
    */
-  static LineOutput lines(FSDataOutputStream file, WriteSpec write, String empty)
+  static LineOutput lines(FSDataOutputStream file, WriteSpec write, String fillerLine)
       throws IOException {
     Map<String, String> tableParameters = write.tableParameters();
     byte[] delimiter =
         TextFiles.recordDelimiter(write.storage().withTableParameters(tableParameters));
     byte[] lineEnd = delimiter.length == 0 ? new byte[] {'\n'} : delimiter;
     OutputStream out = new BufferedOutputStream(file, BUFFER_BYTES);
-    return new LineOutput(file, tableParameters, empty) {
+    return new LineOutput(file, tableParameters, fillerLine) {
       @Override
       OutputStream stream() {
         return out;

@@ -25,7 +25,7 @@ final class LineScanner implements LineSource {
   private long bufferOffset;
   private long bytesRead;
   private long endOffset = Long.MAX_VALUE;
-  private long firstLine = -1;
+  private long firstLineOffset = -1;
 
   /**
    * Creates a scanner.
@@ -51,7 +51,7 @@ final class LineScanner implements LineSource {
 
   /** Sets the offset at which the next split's lines begin. */
   void endAt(long offset) {
-    endOffset = Math.max(offset, firstLine + 1);
+    endOffset = Math.max(offset, firstLineOffset + 1);
   }
 
   /**
@@ -65,7 +65,7 @@ final class LineScanner implements LineSource {
         && buffer[2] == (byte) 0xbf) {
       position = 3;
       // the line after the mark belongs to the first split, even if that split ends within the mark
-      firstLine = 3;
+      firstLineOffset = 3;
     }
   }
 
@@ -171,8 +171,8 @@ final class LineScanner implements LineSource {
   }
 
   private void fill() throws IOException {
-    int rest = limit - position;
-    if (rest >= maxLineBytes) {
+    int unreadBytes = limit - position;
+    if (unreadBytes >= maxLineBytes) {
       throw new NyalaException(
           ErrorCode.CORRUPT_FILE,
           "File "
@@ -184,17 +184,17 @@ final class LineScanner implements LineSource {
               + "; nyala.storage.text.line.max raises the limit");
     }
     int size = bufferBytes;
-    while (size < 2L * rest && size < maxLineBytes) {
+    while (size < 2L * unreadBytes && size < maxLineBytes) {
       size = (int) Math.min(2L * size, maxLineBytes);
     }
-    byte[] larger = new byte[Math.max(size, rest + 1)];
-    System.arraycopy(buffer, position, larger, 0, rest);
+    byte[] newBuffer = new byte[Math.max(size, unreadBytes + 1)];
+    System.arraycopy(buffer, position, newBuffer, 0, unreadBytes);
     bufferOffset += position;
     position = 0;
-    limit = rest;
-    buffer = larger;
-    while (limit < larger.length) {
-      int read = in.read(larger, limit, larger.length - limit);
+    limit = unreadBytes;
+    buffer = newBuffer;
+    while (limit < newBuffer.length) {
+      int read = in.read(newBuffer, limit, newBuffer.length - limit);
       if (read < 0) {
         endOfStream = true;
         return;

@@ -70,12 +70,12 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
 
   /** Returns the text before the first separator of each part. */
   NestedFieldRanges keys(TextLayout layout, byte separator, byte[] data) {
-    int[] shorter = new int[size];
+    int[] keyLengths = new int[size];
     for (int i = 0; i < size; i++) {
-      shorter[i] =
+      keyLengths[i] =
           findSeparator(layout, separator, data, starts[i], starts[i] + lengths[i]) - starts[i];
     }
-    return new NestedFieldRanges(firstParts, counts, starts, shorter, size);
+    return new NestedFieldRanges(firstParts, counts, starts, keyLengths, size);
   }
 
   /** Returns the parts whose key is not NULL and occurs in no earlier part of the same row. */
@@ -85,12 +85,12 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
     int[] from = new int[size];
     int[] count = new int[size];
     int next = 0;
-    ElementSet seen = new ElementSet();
+    ElementSet seenKeys = new ElementSet();
     for (int row = 0; row < counts.length; row++) {
-      seen.clear();
+      seenKeys.clear();
       keptFirsts[row] = counts[row] == 0 ? 0 : next;
       for (int part = firstParts[row]; part < firstParts[row] + counts[row]; part++) {
-        if (!keys.isNull(part) && seen.add(keys, part)) {
+        if (!keys.isNull(part) && seenKeys.add(keys, part)) {
           from[next] = starts[part];
           count[next++] = lengths[part];
           keptCounts[row]++;
@@ -103,12 +103,12 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
   /** Returns the text after the separator that ends each key. */
   NestedFieldRanges valuesAfter(NestedFieldRanges keys) {
     int[] from = new int[size];
-    int[] rest = new int[size];
+    int[] valueLengths = new int[size];
     for (int i = 0; i < size; i++) {
       from[i] = starts[i] + keys.lengths[i] + 1;
-      rest[i] = lengths[i] - keys.lengths[i] - 1;
+      valueLengths[i] = lengths[i] - keys.lengths[i] - 1;
     }
-    return new NestedFieldRanges(firstParts, counts, from, rest, size);
+    return new NestedFieldRanges(firstParts, counts, from, valueLengths, size);
   }
 
   /** Returns the part number {@code number} of each row. */

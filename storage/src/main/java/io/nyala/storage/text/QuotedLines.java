@@ -40,11 +40,11 @@ final class QuotedLines {
   }
 
   static byte separator(StorageFormat storage) {
-    return character(storage, "separatorChar", ',');
+    return characterProperty(storage, "separatorChar", ',');
   }
 
   static byte quote(StorageFormat storage) {
-    return character(storage, "quoteChar", '"');
+    return characterProperty(storage, "quoteChar", '"');
   }
 
   /**
@@ -52,11 +52,11 @@ final class QuotedLines {
    * character is the double quote.
    */
   static byte escape(StorageFormat storage) {
-    byte escape = character(storage, "escapeChar", '\\');
+    byte escape = characterProperty(storage, "escapeChar", '\\');
     return escape == '"' ? (byte) '\\' : escape;
   }
 
-  private static byte character(StorageFormat storage, String key, char defaultCharacter) {
+  private static byte characterProperty(StorageFormat storage, String key, char defaultCharacter) {
     String text = storage.serdeProperties().get(key);
     char c = text == null || text.isEmpty() ? defaultCharacter : text.charAt(0);
     if (c > 127) {
@@ -98,32 +98,32 @@ final class QuotedLines {
     int field = 0;
     int fieldStart = used;
     boolean quoted = false;
-    boolean begun = false;
+    boolean fieldStarted = false;
     for (int i = start; i < end; i++) {
       byte b = data[i];
-      boolean inside = quoted || begun;
+      boolean isInsideValue = quoted || fieldStarted;
       if (b == escape) {
-        if (inside && i + 1 < end && (data[i + 1] == quote || data[i + 1] == escape)) {
+        if (isInsideValue && i + 1 < end && (data[i + 1] == quote || data[i + 1] == escape)) {
           output[used++] = data[++i];
         }
       } else if (b == quote) {
-        if (inside && i + 1 < end && data[i + 1] == quote) {
+        if (isInsideValue && i + 1 < end && data[i + 1] == quote) {
           output[used++] = data[++i];
         } else {
           keepEmbeddedQuote(data, start, end, i, fieldStart);
           quoted = !quoted;
         }
-        begun = !begun;
+        fieldStarted = !fieldStarted;
       } else if (b == separator && !quoted) {
         ranges.set(field++, line, fieldStart, used - fieldStart);
         if (field == needed) {
           return field;
         }
         fieldStart = used;
-        begun = false;
+        fieldStarted = false;
       } else {
         output[used++] = b;
-        begun = true;
+        fieldStarted = true;
       }
     }
     if (!quoted) {
@@ -153,9 +153,9 @@ final class QuotedLines {
    * Returns whether at least three UTF-16 units of the line come before a position. opencsv treats
    * a quote as embedded only if its index in the line is greater than 2.
    */
-  private static boolean hasThreeUnitsBefore(byte[] data, int lineStart, int place) {
+  private static boolean hasThreeUnitsBefore(byte[] data, int lineStart, int position) {
     int units = 0;
-    for (int i = lineStart; i < place && units < 3; i++) {
+    for (int i = lineStart; i < position && units < 3; i++) {
       int b = data[i] & 0xff;
       units += b >= 0xf0 ? 2 : (b & 0xc0) != 0x80 ? 1 : 0;
     }

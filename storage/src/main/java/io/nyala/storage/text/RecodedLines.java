@@ -61,10 +61,10 @@ final class RecodedLines implements LineSource {
 
   @Override
   public IntFunction<String> positionDescriber() {
-    IntFunction<String> places = lines.positionDescriber();
+    IntFunction<String> originalDescriber = lines.positionDescriber();
     int[] from = originalStarts;
     int[] to = recodedStarts;
-    return position -> places.apply(originalPosition(from, to, position));
+    return position -> originalDescriber.apply(originalPosition(from, to, position));
   }
 
   @Override

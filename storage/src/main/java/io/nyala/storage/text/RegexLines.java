@@ -112,18 +112,18 @@ final class RegexLines implements LineFormat {
   }
 
   private static String withFlags(StorageFormat storage) {
-    boolean anyCase = "true".equalsIgnoreCase(storage.serdeProperties().get(IGNORE_CASE_KEY));
-    return (anyCase ? "(?i)(?s)" : "(?s)") + storage.serdeProperties().get(REGEX_KEY);
+    boolean ignoreCase = "true".equalsIgnoreCase(storage.serdeProperties().get(IGNORE_CASE_KEY));
+    return (ignoreCase ? "(?i)(?s)" : "(?s)") + storage.serdeProperties().get(REGEX_KEY);
   }
 
   /**
    * Checks that each column has a group. The serde of hive-contrib accepts any number of groups. A
    * partition keeps its expression when the table gets more columns, so it may have fewer groups.
    */
-  private static void requireGroups(StorageFormat storage, List<Column> all, Split split) {
+  private static void requireGroups(StorageFormat storage, List<Column> fileColumns, Split split) {
     int groups = countGroups(storage);
-    boolean olderPartition = groups < all.size() && !split.partitionValues().isEmpty();
-    if (groups != all.size() && !olderPartition && !isContrib(storage)) {
+    boolean olderPartition = groups < fileColumns.size() && !split.partitionValues().isEmpty();
+    if (groups != fileColumns.size() && !olderPartition && !isContrib(storage)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "Number of matching groups doesn't match the number of columns: "
@@ -131,7 +131,7 @@ final class RegexLines implements LineFormat {
               + " has "
               + groups
               + " groups, the table has "
-              + all.size()
+              + fileColumns.size()
               + " columns. Write (?:...) for groups that are no columns");
     }
   }
@@ -211,24 +211,25 @@ final class RegexLines implements LineFormat {
   }
 
   /** Converts and stores the value of a group. Returns false if the result is NULL. */
-  private boolean convert(@Nullable String group, DataType type, FlatVectorBuilder to, int row) {
+  private boolean convert(
+      @Nullable String group, DataType type, FlatVectorBuilder target, int row) {
     if (type.kind() == TypeKind.BOOLEAN) {
-      to.setLong(row, Boolean.parseBoolean(group) ? 1 : 0); // false even for a missing group
+      target.setLong(row, Boolean.parseBoolean(group) ? 1 : 0); // false even for a missing group
       return true;
     }
     if (group == null) {
       return false;
     }
     return switch (type.kind()) {
-      case TINYINT -> storeInteger(group, Byte.MAX_VALUE, to, row);
-      case SMALLINT -> storeInteger(group, Short.MAX_VALUE, to, row);
-      case INT -> storeInteger(group, Integer.MAX_VALUE, to, row);
-      case BIGINT -> storeInteger(group, Long.MAX_VALUE, to, row);
-      case FLOAT, DOUBLE -> storeFloatingPoint(group, type.kind() == TypeKind.FLOAT, to, row);
-      case DECIMAL -> storeDecimal(group, (DecimalType) type, to, row);
-      case DATE -> storeDate(group, to, row);
-      case TIMESTAMP -> storeTimestamp(group, to, row);
-      default -> storeString(group, type, to, row);
+      case TINYINT -> storeInteger(group, Byte.MAX_VALUE, target, row);
+      case SMALLINT -> storeInteger(group, Short.MAX_VALUE, target, row);
+      case INT -> storeInteger(group, Integer.MAX_VALUE, target, row);
+      case BIGINT -> storeInteger(group, Long.MAX_VALUE, target, row);
+      case FLOAT, DOUBLE -> storeFloatingPoint(group, type.kind() == TypeKind.FLOAT, target, row);
+      case DECIMAL -> storeDecimal(group, (DecimalType) type, target, row);
+      case DATE -> storeDate(group, target, row);
+      case TIMESTAMP -> storeTimestamp(group, target, row);
+      default -> storeString(group, type, target, row);
     };
   }
 
@@ -240,13 +241,13 @@ final class RegexLines implements LineFormat {
     return group.isEmpty() || group.equals("-");
   }
 
-  private static boolean storeInteger(String group, long max, FlatVectorBuilder to, int row) {
+  private static boolean storeInteger(String group, long max, FlatVectorBuilder target, int row) {
     if (isMissingNumber(group)) {
       return false;
     }
     try {
       long value = Long.parseLong(group);
-      to.setLong(row, value);
+      target.setLong(row, value);
       return value <= max && value >= -max - 1;
     } catch (NumberFormatException e) {
       return false;
@@ -254,19 +255,19 @@ final class RegexLines implements LineFormat {
   }
 
   private static boolean storeFloatingPoint(
-      String group, boolean single, FlatVectorBuilder to, int row) {
+      String group, boolean isFloat, FlatVectorBuilder target, int row) {
     if (isMissingNumber(group)) {
       return false;
     }
     try {
-      to.setDouble(row, single ? Float.parseFloat(group) : Double.parseDouble(group));
+      target.setDouble(row, isFloat ? Float.parseFloat(group) : Double.parseDouble(group));
       return true;
     } catch (NumberFormatException e) {
       return false;
     }
   }
 
-  private boolean storeDecimal(String group, DecimalType type, FlatVectorBuilder to, int row) {
+  private boolean storeDecimal(String group, DecimalType type, FlatVectorBuilder target, int row) {
     byte[] bytes = group.getBytes(StandardCharsets.UTF_8);
     if (!TextNumbers.parseDecimal(
         bytes, 0, bytes.length, type.precision(), type.scale(), decimal)) {
@@ -274,20 +275,20 @@ final class RegexLines implements LineFormat {
     }
     halves.store(decimal, type.scale(), high, low, 0);
     wide.set(high[0], low[0]);
-    to.set(row, wide);
+    target.set(row, wide);
     return true;
   }
 
-  private boolean storeDate(String group, FlatVectorBuilder to, int row) {
+  private boolean storeDate(String group, FlatVectorBuilder target, int row) {
     failed.isNull = false;
-    to.setLong(row, times.date(trimmed(group), failed));
+    target.setLong(row, times.date(trimmed(group), failed));
     return !failed.isNull;
   }
 
-  private boolean storeTimestamp(String group, FlatVectorBuilder to, int row) {
+  private boolean storeTimestamp(String group, FlatVectorBuilder target, int row) {
     failed.isNull = false;
     times.timestamp(trimmed(group), time, failed);
-    to.set(row, time);
+    target.set(row, time);
     return !failed.isNull;
   }
 
@@ -297,9 +298,10 @@ final class RegexLines implements LineFormat {
     return text;
   }
 
-  private static boolean storeString(String group, DataType type, FlatVectorBuilder to, int row) {
+  private static boolean storeString(
+      String group, DataType type, FlatVectorBuilder target, int row) {
     byte[] bytes = group.getBytes(StandardCharsets.UTF_8);
-    to.setBytes(row, bytes, 0, TextLengths.truncatedLength(type, bytes, 0, bytes.length));
+    target.setBytes(row, bytes, 0, TextLengths.truncatedLength(type, bytes, 0, bytes.length));
     return true;
   }
 }

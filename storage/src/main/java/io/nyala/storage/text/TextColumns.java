@@ -102,7 +102,7 @@ public final class TextColumns {
         NestedFieldRanges entries =
             NestedFieldRanges.of(
                 layout, layout.separator(level), data, starts, lengths, nulls, size);
-        yield map(type, data, entries, nulls, size, level);
+        yield parseMap(type, data, entries, nulls, size, level);
       }
       case STRUCT -> {
         NestedFieldRanges pieces =
@@ -120,24 +120,24 @@ public final class TextColumns {
   }
 
   /** Parses maps. As in Hive's LazyMap, entries with a NULL key or a repeated key are left out. */
-  private Vector map(
+  private Vector parseMap(
       DataType type, byte[] data, NestedFieldRanges entries, boolean[] nulls, int size, int level) {
     byte separator = layout.separator(level + 1);
     DataType keyType = type.children().get(0);
     NestedFieldRanges keys = entries.keys(layout, separator, data);
     Vector parsedKeys = parse(keyType, data, keys, level + 2);
-    NestedFieldRanges kept = entries.withDistinctKeys(VectorView.of(parsedKeys));
-    if (kept.size() < entries.size()) {
-      keys = kept.keys(layout, separator, data);
+    NestedFieldRanges distinctEntries = entries.withDistinctKeys(VectorView.of(parsedKeys));
+    if (distinctEntries.size() < entries.size()) {
+      keys = distinctEntries.keys(layout, separator, data);
       parsedKeys = parse(keyType, data, keys, level + 2);
     }
     return new MapVector(
         size,
         nullsIfAny(nulls),
-        kept.firstParts(),
-        kept.counts(),
+        distinctEntries.firstParts(),
+        distinctEntries.counts(),
         parsedKeys,
-        parse(type.children().get(1), data, kept.valuesAfter(keys), level + 2));
+        parse(type.children().get(1), data, distinctEntries.valuesAfter(keys), level + 2));
   }
 
   /** Parses a union: the tag, a separator, the value. NULL if the tag is invalid. */
@@ -156,12 +156,12 @@ public final class TextColumns {
     List<Vector> parts = new ArrayList<>(List.of(tag));
     int members = type.children().size() - 1;
     for (int member = 0; member < members; member++) {
-      int[] own = new int[size];
+      int[] memberLengths = new int[size];
       for (int i = 0; i < size; i++) {
-        own[i] = !nulls[i] && tag.values()[i] == member ? values.lengths()[i] : -1;
+        memberLengths[i] = !nulls[i] && tag.values()[i] == member ? values.lengths()[i] : -1;
       }
       DataType memberType = type.children().get(member + 1);
-      parts.add(parse(memberType, data, values.starts(), own, size, level + 1));
+      parts.add(parse(memberType, data, values.starts(), memberLengths, size, level + 1));
     }
     for (int i = 0; i < size; i++) {
       nulls[i] |= tag.isNull(i) || tag.values()[i] < 0 || tag.values()[i] >= members;
@@ -220,11 +220,11 @@ public final class TextColumns {
   }
 
   private static Vector parseDoubles(
-      byte[] data, int[] starts, int[] lengths, int size, boolean[] nulls, boolean single) {
+      byte[] data, int[] starts, int[] lengths, int size, boolean[] nulls, boolean isFloat) {
     double[] values = new double[size];
     for (int i = 0; i < size; i++) {
       if (!nulls[i]) {
-        values[i] = TextNumbers.parseDouble(data, starts[i], lengths[i], single, nulls, i);
+        values[i] = TextNumbers.parseDouble(data, starts[i], lengths[i], isFloat, nulls, i);
       }
     }
     return new DoubleVector(size, nullsIfAny(nulls), values);
@@ -372,7 +372,7 @@ public final class TextColumns {
       int size,
       boolean[] nulls,
       int maxCharacters,
-      boolean strip) {
+      boolean stripsTrailingSpaces) {
     int[] from = new int[size];
     int[] count = new int[size];
     boolean escapes = false;
@@ -386,15 +386,17 @@ public final class TextColumns {
     byte[] bytes = escapes ? unescape(data, from, count, size) : data;
     if (maxCharacters != Integer.MAX_VALUE) {
       for (int i = 0; i < size; i++) {
-        count[i] = TextLengths.truncatedLength(bytes, from[i], count[i], maxCharacters, strip);
+        count[i] =
+            TextLengths.truncatedLength(
+                bytes, from[i], count[i], maxCharacters, stripsTrailingSpaces);
       }
     }
     return new BytesVector(size, nullsIfAny(nulls), bytes, from, count);
   }
 
-  private static boolean contains(byte[] data, int start, int length, byte wanted) {
+  private static boolean contains(byte[] data, int start, int length, byte value) {
     for (int i = start; i < start + length; i++) {
-      if (data[i] == wanted) {
+      if (data[i] == value) {
         return true;
       }
     }

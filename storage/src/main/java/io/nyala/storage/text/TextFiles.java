@@ -63,15 +63,15 @@ public final class TextFiles {
 
   /** Returns the number of lines to skip at the start of each file. */
   public static int headerLines(Map<String, String> tableParameters) {
-    return count(tableParameters.get("skip.header.line.count"));
+    return parseLineCount(tableParameters.get("skip.header.line.count"));
   }
 
   /** Returns the number of lines to skip at the end of each file. */
   public static int footerLines(Map<String, String> tableParameters) {
-    return count(tableParameters.get("skip.footer.line.count"));
+    return parseLineCount(tableParameters.get("skip.footer.line.count"));
   }
 
-  private static int count(@org.jspecify.annotations.Nullable String text) {
+  private static int parseLineCount(@org.jspecify.annotations.Nullable String text) {
     if (text == null) {
       return 0;
     }

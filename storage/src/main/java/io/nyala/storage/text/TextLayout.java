@@ -59,7 +59,7 @@ public record TextLayout(
           multiDelimiter(serde),
           separators(separator, serde),
           escape != null,
-          byteOf(escape, (byte) '\\'),
+          parseDelimiter(escape, (byte) '\\'),
           (nulls == null ? "\\N" : nulls).getBytes(StandardCharsets.UTF_8),
           false,
           false,
@@ -70,7 +70,7 @@ public record TextLayout(
         null,
         separators(separator, serde),
         escape != null,
-        byteOf(escape, (byte) '\\'),
+        parseDelimiter(escape, (byte) '\\'),
         (nulls == null ? "\\N" : nulls).getBytes(StandardCharsets.UTF_8),
         "true".equalsIgnoreCase(serde.get("serialization.last.column.takes.rest")),
         "true".equalsIgnoreCase(serde.get("hive.lazysimple.extended_boolean_literal")),
@@ -90,25 +90,26 @@ public record TextLayout(
   }
 
   private static byte[] separators(@Nullable String fields, Map<String, String> serde) {
-    boolean more = "true".equalsIgnoreCase(serde.get("hive.serialization.extend.nesting.levels"));
-    boolean most =
+    boolean extendedNesting =
+        "true".equalsIgnoreCase(serde.get("hive.serialization.extend.nesting.levels"));
+    boolean additionalNesting =
         "true".equalsIgnoreCase(serde.get("hive.serialization.extend.additional.nesting.levels"));
     List<Byte> all = new ArrayList<>();
-    all.add(byteOf(fields, (byte) 1));
+    all.add(parseDelimiter(fields, (byte) 1));
     // the first versions of Hive misspelt the name of this property
     String items = serde.getOrDefault("collection.delim", serde.get("colelction.delim"));
-    all.add(byteOf(items, (byte) 2));
-    all.add(byteOf(serde.get("mapkey.delim"), (byte) 3));
+    all.add(parseDelimiter(items, (byte) 2));
+    all.add(parseDelimiter(serde.get("mapkey.delim"), (byte) 3));
     for (int code = 4; code <= 8; code++) {
       all.add((byte) code);
     }
     // Deeper levels use further control characters, except tab, LF, form feed, CR and escape.
-    if (more || most) {
+    if (extendedNesting || additionalNesting) {
       for (int code : new int[] {11, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 28, 29}) {
         all.add((byte) code);
       }
     }
-    if (most) {
+    if (additionalNesting) {
       all.add((byte) 30);
       all.add((byte) 31);
       for (int code = Byte.MIN_VALUE; code < 0; code++) {
@@ -163,7 +164,7 @@ public record TextLayout(
    * Parses a delimiter property as Hive does: a decimal number is the byte's value; otherwise the
    * first character is used.
    */
-  static byte byteOf(@Nullable String text, byte defaultByte) {
+  static byte parseDelimiter(@Nullable String text, byte defaultByte) {
     if (text == null || text.isEmpty()) {
       return defaultByte;
     }

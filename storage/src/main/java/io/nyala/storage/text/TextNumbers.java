@@ -96,11 +96,11 @@ final class TextNumbers {
   }
 
   /**
-   * Parses a DOUBLE, or a FLOAT if {@code single} is true. Decimal notation with few digits is
+   * Parses a DOUBLE, or a FLOAT if {@code isFloat} is true. Decimal notation with few digits is
    * computed exactly; other input is passed to Java's parser.
    */
   static double parseDouble(
-      byte[] data, int start, int length, boolean single, boolean[] nulls, int row) {
+      byte[] data, int start, int length, boolean isFloat, boolean[] nulls, int row) {
     if (!mayBeNumber(data, start, length)) {
       nulls[row] = true;
       return 0;
@@ -115,7 +115,7 @@ final class TextNumbers {
     int count = 0;
     int scale = 0;
     boolean fraction = false;
-    boolean plain = i < end;
+    boolean isPlainNotation = i < end;
     while (i < end) {
       byte b = data[i++];
       if (isDigit(b)) {
@@ -123,28 +123,28 @@ final class TextNumbers {
         count++;
         scale += fraction ? 1 : 0;
         if (count > MAX_EXACT_DIGITS) {
-          plain = false;
+          isPlainNotation = false;
           break;
         }
       } else if (b == '.' && !fraction) {
         fraction = true;
       } else {
-        plain = false;
+        isPlainNotation = false;
         break;
       }
     }
-    if (plain && count > 0 && !single) {
+    if (isPlainNotation && count > 0 && !isFloat) {
       double value = digits / POWERS_OF_TEN[scale];
       return negative ? -value : value;
     }
-    return parseSlowly(data, start, length, single, nulls, row);
+    return parseSlowly(data, start, length, isFloat, nulls, row);
   }
 
   private static double parseSlowly(
-      byte[] data, int start, int length, boolean single, boolean[] nulls, int row) {
+      byte[] data, int start, int length, boolean isFloat, boolean[] nulls, int row) {
     String text = new String(data, start, length, StandardCharsets.UTF_8);
     try {
-      return single ? Float.parseFloat(text) : Double.parseDouble(text);
+      return isFloat ? Float.parseFloat(text) : Double.parseDouble(text);
     } catch (NumberFormatException e) {
       nulls[row] = true;
       return 0;
@@ -174,24 +174,24 @@ final class TextNumbers {
     int count = 0;
     int fractionDigits = 0;
     boolean fraction = false;
-    boolean plain = i < end;
+    boolean isPlainNotation = i < end;
     while (i < end) {
       byte b = data[i++];
       if (isDigit(b)) {
         digits = 10 * digits + (b - '0');
         fractionDigits += fraction ? 1 : 0;
         if (++count > MAX_LONG_DIGITS) {
-          plain = false;
+          isPlainNotation = false;
           break;
         }
       } else if (b == '.' && !fraction) {
         fraction = true;
       } else {
-        plain = false;
+        isPlainNotation = false;
         break;
       }
     }
-    if (plain
+    if (isPlainNotation
         && count > 0
         && fractionDigits <= scale
         && count + scale - fractionDigits <= MAX_LONG_DIGITS) {

@@ -135,8 +135,8 @@ public final class TextValues {
     }
   }
 
-  private void writeSeparatorIf(boolean behindAnother, int level) throws IOException {
-    if (behindAnother) {
+  private void writeSeparatorIf(boolean isNeeded, int level) throws IOException {
+    if (isNeeded) {
       out.write(layout.separator(level));
     }
   }
@@ -209,8 +209,8 @@ public final class TextValues {
     return count;
   }
 
-  private void writeSpaces(int blanks) throws IOException {
-    for (int i = 0; i < blanks; i++) {
+  private void writeSpaces(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
       out.write(' ');
     }
   }

@@ -136,8 +136,8 @@ final class TimestampFormats {
     }
   }
 
-  private static int fieldOrDefault(TemporalAccessor fields, ChronoField field, int absent) {
-    return fields.isSupported(field) ? fields.get(field) : absent;
+  private static int fieldOrDefault(TemporalAccessor fields, ChronoField field, int defaultValue) {
+    return fields.isSupported(field) ? fields.get(field) : defaultValue;
   }
 
   /**
@@ -153,9 +153,10 @@ final class TimestampFormats {
         TemporalAccessor fields = formatter.parse(text);
         LocalDate date = LocalDate.from(fields);
         LocalTime time = fields.query(TemporalQueries.localTime());
-        ZoneId own = fields.query(TemporalQueries.zone());
+        ZoneId parsedZone = fields.query(TemporalQueries.zone());
         ZonedDateTime instant =
-            date.atTime(time == null ? LocalTime.MIDNIGHT : time).atZone(own == null ? zone : own);
+            date.atTime(time == null ? LocalTime.MIDNIGHT : time)
+                .atZone(parsedZone == null ? zone : parsedZone);
         target.seconds = instant.toEpochSecond();
         target.nanos = instant.getNano();
         return true;

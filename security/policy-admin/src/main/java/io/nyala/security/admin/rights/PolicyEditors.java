@@ -67,8 +67,7 @@ public final class PolicyEditors {
     caller.requireReader(
         request,
         user ->
-            store.services().parentIsWildcard().stream()
-                .anyMatch(each -> editor.hasAnyRight(each.getName())));
+            store.services().all().stream().anyMatch(each -> editor.hasAnyRight(each.getName())));
     return policies.get().stream().filter(editor::mayRead).toList();
   }
 
@@ -153,9 +152,8 @@ public final class PolicyEditors {
     Editor(String user) {
       this.user = user;
       this.userGroups = groups.groupsOf(user);
-      Set<String> roles =
-          DelegatedAdministration.rolesOf(user, userGroups, store.roles().parentIsWildcard());
-      this.zones = new ZoneRights(store.zones().parentIsWildcard(), user, userGroups, roles);
+      Set<String> roles = DelegatedAdministration.rolesOf(user, userGroups, store.roles().all());
+      this.zones = new ZoneRights(store.zones().all(), user, userGroups, roles);
     }
 
     boolean hasAnyRight(String service) {

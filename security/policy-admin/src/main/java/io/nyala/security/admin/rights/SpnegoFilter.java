@@ -93,7 +93,7 @@ public final class SpnegoFilter implements Filter {
     } else if (isUnprotectedBrowserChange(http)) {
       sendError(reply, HttpServletResponse.SC_BAD_REQUEST, "Missing header " + XSRF_HEADER);
     } else {
-      http.setAttribute(PRINCIPAL, login.get().authenticateKerberos());
+      http.setAttribute(PRINCIPAL, login.get().principal());
       chain.doFilter(new AuthenticatedRequest(http, login.get().user()), reply);
     }
   }
@@ -147,8 +147,8 @@ public final class SpnegoFilter implements Filter {
       accepted
           .reply()
           .ifPresent(answer -> reply.setHeader("WWW-Authenticate", SCHEME + " " + answer));
-      reply.addCookie(createCookie(sessions.issue(accepted.authenticateKerberos())));
-      return Optional.of(accepted.authenticateKerberos());
+      reply.addCookie(createCookie(sessions.issue(accepted.principal())));
+      return Optional.of(accepted.principal());
     } catch (GSSException | IllegalArgumentException e) {
       log.info("Handshake from {} refused: {}", request.getRemoteAddr(), e.getMessage());
       logins.recordRefused(request.getRemoteAddr(), String.valueOf(e.getMessage()));
