@@ -2,7 +2,10 @@ package io.nyala.jdbc;
 
 import java.util.List;
 
-/** A statement that executes several commands of a batch at once. Immutable. */
+/**
+ * One SQL statement that executes one or more commands of a JDBC batch, such as an INSERT with
+ * several rows. Immutable.
+ */
 final class BatchPart {
   private final String sql;
   private final List<Integer> commands;

@@ -149,7 +149,7 @@ final class ConnectionUrl implements ConnectionOptions {
 
   /**
    * Checks that the password or token is given and is never sent without encryption. Data after the
-   * login may be sent without encryption only if the URL asks for it.
+   * login may be sent without encryption only if the URL allows that explicitly with saslQop.
    */
   private void checkSecrets() throws SQLException {
     String authentication = get(DriverProperty.AUTHENTICATION);

@@ -22,7 +22,7 @@ import java.util.Map;
 
 /**
  * Converts a value to the Java type that a getter requests. Must not be called for nulls. Throws
- * SQLSTATE 22003 if the value does not fit the type, and 22018 if a text has the wrong form.
+ * SQLSTATE 22003 if the value does not fit the type, and 22018 if a string has the wrong format.
  */
 @SuppressWarnings({
   "PatternMatchingInstanceof",
@@ -136,10 +136,7 @@ final class Conversions {
     }
   }
 
-  /**
-   * Returns the time of a value in the form in which servers send TIMESTAMP; null for any other
-   * form.
-   */
+  /** Parses a value that has the server's TIMESTAMP format. Returns null for any other format. */
   private static LocalDateTime parseServerTimestamp(ColumnData data, int row) throws SQLException {
     try {
       return data instanceof ColumnData.Texts ? ((ColumnData.Texts) data).dateTime(row) : null;

@@ -3,8 +3,8 @@ package io.nyala.jdbc;
 import java.sql.DatabaseMetaData;
 
 /**
- * Answers JDBC's questions about the features of HiveQL and the server with constants. 0 means that
- * there is no limit, or that it is not known.
+ * Implements the methods of DatabaseMetaData that return constants: the features and limits of
+ * HiveQL and the server. A limit of 0 means that there is no limit, or that the limit is not known.
  */
 abstract class DatabaseCapabilities implements DatabaseMetaData {
   @Override

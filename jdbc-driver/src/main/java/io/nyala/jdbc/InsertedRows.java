@@ -8,17 +8,17 @@ import java.util.List;
  * Combines the rows of a batch of {@code INSERT INTO … VALUES (…)} into few statements with many
  * rows each, because every INSERT writes its own files.
  *
- * <p>All rows of a statement get common types. Only rows whose values have the same types are
- * therefore combined. Otherwise 1.5 would be stored as 1.50 in a text column if another row has
- * 1.25.
+ * <p>The server converts all rows of one VALUES clause to common column types. Only rows whose
+ * values have the same types are therefore combined. Otherwise 1.5 would be stored as 1.50 in a
+ * string column if another row has 1.25.
  */
 final class InsertedRows {
   /** Maximum length of a statement in characters. The server accepts up to 4 Mi characters. */
   private static final int MAX_CHARACTERS = 1 << 20;
 
   /**
-   * Maximum number of rows per statement. A row that contains more than literals becomes a separate
-   * operator of the plan.
+   * Maximum number of rows per statement. The limit keeps plans small, because each row that
+   * contains an expression becomes a separate operator.
    */
   private static final int MAX_ROWS = 1_000;
 
@@ -59,7 +59,7 @@ final class InsertedRows {
   }
 
   /**
-   * @param insertPrefix text up to VALUES
+   * @param insertPrefix the statement up to and including the keyword VALUES
    * @param rowTemplate the row with its parentheses
    */
   private InsertedRows(String insertPrefix, ParameterizedSql rowTemplate) {

@@ -11,7 +11,7 @@ import java.util.Map;
  * Parses the text form in which ARRAY, MAP and STRUCT values are sent: {@code [1,2]}, {@code
  * {"a":1}}, {@code {1:[true,null]}}. Arrays become lists; maps and structs become maps that keep
  * the order. Whole numbers become Long, other numbers BigDecimal (or Double for values such as
- * NaN), and everything else text.
+ * NaN), and all other unquoted values String.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // the driver supports Java 11
 final class NestedValue {
@@ -47,7 +47,7 @@ final class NestedValue {
   }
 
   /**
-   * @param ends characters that may follow a value without quotes
+   * @param ends characters that end an unquoted value
    */
   private Object readValue(String ends) throws SQLException {
     if (++depth > MAX_DEPTH) {

@@ -8,7 +8,10 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 
-/** Lists databases, tables, columns and functions, as far as the server shows them to this user. */
+/**
+ * Lists databases, tables, columns and functions, limited to those that the server lets this user
+ * see.
+ */
 final class NyalaDatabaseMetaData extends DatabaseCapabilities {
   private static final int FETCH_SIZE = 1000;
 

@@ -221,8 +221,8 @@ final class NyalaPreparedStatement extends UnsupportedPreparedStatement {
   }
 
   /**
-   * The SQL type matters only if the value is a text: the text is then converted to a number or a
-   * date if the type requires it.
+   * Sets a parameter. The SQL type is used only if the value is a String, which is then converted
+   * to that type.
    */
   @Override
   public void setObject(int index, Object value, int sqlType, int scale) throws SQLException {

@@ -65,7 +65,8 @@ final class NyalaResultSetMetaData implements ResultSetMetaData {
   public int getColumnDisplaySize(int index) throws SQLException {
     ColumnInfo column = column(index);
     int precision = column.precision();
-    // Adds the characters for the sign and the decimal point, or for sign, point and exponent.
+    // A decimal needs 2 more characters for its sign and point. Other numbers get 9, which also
+    // covers an exponent.
     int more = column.type() == JdbcType.DECIMAL ? 2 : column.type().isNumeric() ? 9 : 0;
     return precision > Integer.MAX_VALUE - more ? Integer.MAX_VALUE : precision + more;
   }

@@ -32,7 +32,7 @@ class NyalaStatement extends UnsupportedStatement {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition cancelSignal = lock.newCondition();
 
-  /** The operation that {@link #cancel} ends: it is running, or its rows are being read. */
+  /** The operation that is running or whose rows are being read. {@link #cancel} cancels it. */
   private volatile ServerSession.Operation currentOperation;
 
   /**
@@ -108,7 +108,10 @@ class NyalaStatement extends UnsupportedStatement {
     return maxRows > 0 ? (int) Math.min(fetchSize, maxRows) : fetchSize;
   }
 
-  /** Must be called before the operation is closed. */
+  /**
+   * Clears the current operation and fetches the rest of its log. Must be called before the
+   * operation is closed.
+   */
   private void releaseOperation() {
     currentOperation = null;
     if (log != null) {
@@ -530,8 +533,8 @@ class NyalaStatement extends UnsupportedStatement {
   }
 
   /**
-   * Also supports {@link QueryLog}. After the first such call, the log of each operation is kept
-   * until the next operation starts.
+   * Unwraps this statement or returns its {@link QueryLog}. Once the log has been requested, the
+   * log of each operation is kept until the next operation starts.
    */
   @Override
   public <T> T unwrap(Class<T> wanted) throws SQLException {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * that are doubled to escape them. Immutable.
  */
 final class ParameterizedSql {
-  /** Matches an INSERT in a text whose names, literals and comments were blanked out. */
+  /** Matches an INSERT statement whose quoted names, literals and comments were blanked out. */
   private static final Pattern INSERT =
       Pattern.compile(
           "\\s*insert\\s+into\\s[^?()]*(?:\\([^?()]*\\)[^?()]*)*\\bvalues\\s*(\\(.*\\))\\s*",

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Returns the messages that the server writes while it compiles and runs a statement: what is read
- * and what was pruned, where reads were local, and how long the steps took. Get it from a statement
+ * Returns the messages that the server writes while it compiles and runs a statement: which data
+ * was read or pruned, where reads were local, and how long the steps took. Get it from a statement
  * before the statement executes:
  *
  * <pre>

@@ -57,7 +57,7 @@ final class SqlLiteral {
           literal.append('\\').append(c);
           break;
         case '\0':
-          literal.append("\\u0000"); // "\0" would be read together with following digits
+          literal.append("\\u0000"); // "\0" followed by digits would be an octal escape.
           break;
         case '$':
           literal.append("\\u0024"); // The server also replaces ${variables} inside literals.

@@ -153,7 +153,7 @@ public class JoinBenchmark {
   @Benchmark
   @OperationsPerInvocation(PROBE_ROWS)
   public long probe(Blackhole sink) {
-    // the operator is not closed, because closing it would free the table that the next run needs
+    // The operator is not closed, because closing it would free the table that the next run needs.
     Operator operator =
         new JoinProbeOperator(
             KernelContext.createOperatorContext(memory), table, JoinProperties.of(join), null);

@@ -5,8 +5,8 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 
 /**
- * Counts the heap bytes that threads have allocated since they started, including bytes that were
- * collected since.
+ * Counts the heap bytes that threads have allocated since they started, including bytes that have
+ * been garbage-collected.
  */
 final class AllocatedBytes {
   private static final ThreadMXBean THREADS =

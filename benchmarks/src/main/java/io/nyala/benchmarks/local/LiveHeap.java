@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * Measures the peak of reachable heap while some work runs, relative to the heap before it. A
- * thread forces full garbage collections repeatedly and records what each of them leaves.
+ * thread forces full garbage collections repeatedly and records the heap usage after each
+ * collection.
  */
 final class LiveHeap implements AutoCloseable {
   private static final Set<String> HEAP_POOL_NAMES =

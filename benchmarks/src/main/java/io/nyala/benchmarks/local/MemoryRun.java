@@ -33,9 +33,9 @@ import picocli.CommandLine.Option;
 
 /**
  * Runs the TPC-H queries without and with a memory limit and prints a table. Fails if the limit
- * changes a result, if a result differs from DuckDB's, if memory or spill files leak, or if a query
- * holds more heap than it may. A query can stay within a small limit without spilling, because it
- * then runs on fewer threads.
+ * changes a result, if a result differs from DuckDB's, if memory or spill files leak, or if the
+ * live heap of a query exceeds the limit by more than the tolerance. A query can stay within a
+ * small limit without spilling, because it then runs on fewer threads.
  */
 @Command(
     name = "memory",

@@ -127,8 +127,8 @@ public final class SpreadRun implements Callable<Integer> {
   }
 
   /**
-   * Returns the CPU time of all threads except those of the JIT compilers, which work for both
-   * configurations.
+   * Returns the CPU time of all threads except those of the JIT compilers, whose work cannot be
+   * attributed to either configuration.
    */
   private static long cpuNanos() throws IOException {
     long nanos = 0;
@@ -149,7 +149,7 @@ public final class SpreadRun implements Callable<Integer> {
           ? 0
           : Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]);
     } catch (IOException e) {
-      return 0; // the thread has ended meanwhile
+      return 0; // The thread has ended.
     }
   }
 

@@ -5,8 +5,8 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 
 /**
- * Runs queries over JDBC in a separate process. Used for an engine that runs inside its driver, and
- * for a driver that must not be on the benchmark's class path. The argument is the JDBC URL.
+ * Runs queries over JDBC in a separate process. Used for an embedded engine such as DuckDB, and for
+ * a driver that must not be on the benchmark's class path. The argument is the JDBC URL.
  */
 public final class JdbcProcess {
   private JdbcProcess() {}

@@ -1,8 +1,8 @@
 /**
  * The code that runs inside the process of a peer, that is, of an engine that Nyala is compared
- * with. A separate process keeps the CPU time of the peer apart. This package depends only on the
- * JDK, because it shares the class path with the libraries of the peer. Read {@link
- * io.nyala.benchmarks.peer.QueryLoop} first.
+ * with. The peer has its own process, so that its CPU time can be measured separately. This package
+ * depends only on the JDK, because it shares the class path with the libraries of the peer. Read
+ * {@link io.nyala.benchmarks.peer.QueryLoop} first.
  */
 @NullMarked
 package io.nyala.benchmarks.peer;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Compares a result with DuckDB's. Rows are compared as multisets, because ORDER BY does not
  * determine the order of ties. Strings and integers must be equal, and doubles must agree to a
  * relative error of 1e-9. Decimals are compared at the smaller of the two scales, because the
- * engines have different rules for the scale of quotients and averages. Where DuckDB computes with
- * doubles, they may differ by one unit in the last place.
+ * engines have different rules for the scale of quotients and averages. If DuckDB returns a double
+ * for a decimal, the two may differ by one unit of the decimal's last digit.
  */
 public final class AnswerComparison {
   private static final double RELATIVE_TOLERANCE = 1e-9;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * The settings of a benchmark run, which all peers share.
+ * The settings of a benchmark run, which all peers (the engines that are compared) share.
  *
  * @param source root of the source tree
  * @param directory work directory for data, copies of other engines and logs
@@ -18,6 +18,7 @@ import java.util.Properties;
  * @param heap heap size of each engine that runs in a JVM, in the syntax of {@code -Xmx}
  * @param executorSettings additional configuration keys of Nyala's executor
  * @param sessionSettings settings of Nyala's session
+ * @param versions version of each engine, by the engine's name
  */
 record BenchmarkSettings(
     Path source,

@@ -9,8 +9,8 @@ final class GeneratedSection {
   private GeneratedSection() {}
 
   /**
-   * Replaces the text between the markers of this name. If there are no such markers, appends them
-   * with the text.
+   * Replaces the text between the begin and end markers of the named section. If the markers are
+   * missing, appends the section to the file.
    */
   static void write(Path file, String name, String text) throws IOException {
     String begin = "<!-- " + name + ": begin -->";

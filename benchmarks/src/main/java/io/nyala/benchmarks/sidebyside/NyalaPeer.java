@@ -88,8 +88,8 @@ final class NyalaPeer implements PeerEngine {
     SandboxOptions options = SandboxOptions.of(services()).withExecutors(setting.heap(), settings);
     sandbox.start(options, progress);
     if (new SampleData(sandbox).load(setting.scale(), progress)) {
-      sandbox.stop(); // restart, because loading has warmed up the JIT compiler, and other setups
-      // would not have that advantage
+      sandbox.stop();
+      // Restart, because loading has warmed up the JIT compiler, which would favour this setup.
       sandbox.start(options, progress);
     }
     Connection opened =

@@ -58,7 +58,7 @@ enum NyalaSetup {
   }
 
   /**
-   * Returns the text to send. For {@code NEW_TEXTS} a comment makes it different in each run, so
+   * Returns the SQL to send. For {@code NEW_TEXTS}, a comment with the run number is appended, so
    * that the plan cache does not apply.
    */
   String text(String query, int run) {

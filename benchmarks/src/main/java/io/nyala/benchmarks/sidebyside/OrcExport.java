@@ -14,8 +14,8 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.UserGroupInformation;
 
 /**
- * Copies the ORC files that Nyala wrote from HDFS to the local disk, so that peers read the same
- * bytes.
+ * Copies the ORC files that Nyala wrote from HDFS to the local disk, so that the other engines read
+ * the same bytes.
  */
 final class OrcExport {
   /** The directory of {@code travel.flights}, which has one subdirectory for each partition. */
@@ -81,7 +81,7 @@ final class OrcExport {
         copy(files, file.getPath(), target.resolve(name));
         continue;
       }
-      // the name ends in .orc, so that peers recognize the format
+      // The suffix .orc lets the other engines recognize the format.
       try (var in = files.open(file.getPath())) {
         Files.copy(in, target.resolve(name + ".orc"), StandardCopyOption.REPLACE_EXISTING);
       }

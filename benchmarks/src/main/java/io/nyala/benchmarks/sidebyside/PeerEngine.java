@@ -19,14 +19,14 @@ interface PeerEngine extends AutoCloseable {
   /**
    * Starts the engine, and loads the data that is missing in the work directory.
    *
-   * @throws UnavailablePeerException if it cannot run on this machine
+   * @throws UnavailablePeerException if the engine cannot run on this machine
    */
   void start() throws Exception;
 
   /**
    * Runs a query and fetches all rows.
    *
-   * @param rows file that gets the rows, or null to only count them
+   * @param rows file to which the rows are written, or null to only count them
    * @return number of rows
    */
   long run(BenchmarkQuery query, @Nullable Path rows) throws Exception;

@@ -23,7 +23,7 @@ final class PeerProcess implements AutoCloseable {
   private final BufferedReader answers;
   private final Path log;
 
-  /** Starts the command and waits until it takes requests; its standard error goes to the log. */
+  /** Starts the command and waits until it accepts requests; its standard error goes to the log. */
   PeerProcess(List<String> command, Path directory, Path log) throws IOException {
     this.log = log;
     Files.createDirectories(log.getParent());

@@ -8,7 +8,7 @@ import java.util.OptionalDouble;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The measurements of one peer. Not thread-safe. */
+/** The measurements of one peer, that is, of one engine in the comparison. Not thread-safe. */
 final class PeerResult {
   private final String name;
   private final String description;
@@ -94,8 +94,8 @@ final class PeerResult {
   }
 
   /**
-   * Returns the geometric mean over these queries in seconds. A time of zero counts as one clock
-   * tick of 10 ms.
+   * Returns the geometric mean over these queries in seconds. Times below one clock tick are
+   * rounded up to 10 ms.
    */
   OptionalDouble geometricMean(List<String> queries, ToLongFunction<Measurement> what) {
     OptionalDouble logarithm =

@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * A ratio of CPU times that Nyala should not exceed.
  *
- * @param peer the peer whose geometric mean is divided by that of {@code baselinePeer}
+ * @param peer the engine whose geometric mean of CPU times is divided by that of {@code
+ *     baselinePeer}
  * @param maxRatio the highest acceptable ratio
  * @param goalRatio the ratio that development aims for
  */

@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures the latency of point queries on Nyala and Trino, through their JDBC drivers. Each query
- * reads a few rows of one partition. Half of the measurements repeat one text, so that its plan is
- * cached; the others use a new constant in each query. Before that, the fetching of a whole table
- * is measured.
+ * reads a few rows of one partition. Half of the measurements repeat the same SQL, so that its plan
+ * is cached; the other half use a new constant in each query. The command first measures the cost
+ * of fetching a whole table.
  */
 @Command(
     name = "points",
@@ -131,7 +131,7 @@ public final class PointQueries implements Callable<Integer> {
         }
       } catch (InterruptedException e) {
         throw e;
-      } catch (Exception e) { // after any failure, the other peer is still measured
+      } catch (Exception e) { // Continue with the other engine after any failure.
         text.append("- left out: ").append(peer).append(", ").append(e.getMessage()).append('\n');
       }
     }

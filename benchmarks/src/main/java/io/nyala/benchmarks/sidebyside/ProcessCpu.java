@@ -59,7 +59,7 @@ final class ProcessCpu {
       String name = stat.substring(stat.indexOf('(') + 1);
       return service.namePrefixes.stream().anyMatch(name::startsWith) ? ticks(stat) : 0;
     } catch (IOException e) {
-      return 0; // the thread has ended meanwhile
+      return 0; // The thread has ended.
     }
   }
 

@@ -10,7 +10,10 @@ import java.util.function.ToLongFunction;
 
 /** Formats the results as Markdown. */
 final class Report {
-  /** More columns would make the lines of a table longer than 120 characters. */
+  /**
+   * Maximum number of engines in one table. More columns would make the lines of a table longer
+   * than 120 characters.
+   */
   private static final int PEERS_PER_TABLE = 5;
 
   private final List<String> conditions;
@@ -68,7 +71,7 @@ final class Report {
     return text.toString();
   }
 
-  /** Returns an item of a list, wrapped at 120 characters. */
+  /** Formats a Markdown list item, wrapped at 120 characters. */
   private static String item(String text) {
     return "- " + text.replaceAll("\\G(?=.{119})(.{1,118}) ", "$1\n  ") + "\n";
   }

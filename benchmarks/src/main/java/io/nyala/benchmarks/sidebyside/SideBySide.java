@@ -52,8 +52,8 @@ public final class SideBySide implements Callable<Integer> {
       description =
           "Engines, in this order: duckdb (Parquet), duckdb-native, nyala, trino, spark; and Nyala"
               + " with one setting changed: nyala-uncached, nyala-local-reads, nyala-two-executors,"
-              + " nyala-new-texts, nyala-interpreted; or all (default: ${DEFAULT-VALUE}). What is not available is"
-              + " left out and named in the table.")
+              + " nyala-new-texts, nyala-interpreted; or all (default: ${DEFAULT-VALUE}). Unavailable engines are"
+              + " skipped and listed in the report.")
   private List<String> peers = List.of();
 
   @Option(
@@ -230,7 +230,7 @@ public final class SideBySide implements Callable<Integer> {
       results.add(result);
     } catch (InterruptedException e) {
       throw e;
-    } catch (Exception e) { // after any failure, the other peers are still measured
+    } catch (Exception e) { // Continue with the other engines after any failure.
       printProgress(peer.name() + ": left out, " + e.getMessage());
       skippedPeers.put(peer.name(), String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
     } finally {
@@ -373,7 +373,7 @@ public final class SideBySide implements Callable<Integer> {
         Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().substring(11, 19) + " " + line);
   }
 
-  /** Returns the command-line arguments without those that name local paths. */
+  /** Returns the command-line arguments without --dir, --output and --note. */
   private static String withoutLocalPaths(List<String> arguments) {
     List<String> kept = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {

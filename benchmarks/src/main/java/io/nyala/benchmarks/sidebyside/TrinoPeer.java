@@ -94,7 +94,10 @@ final class TrinoPeer implements PeerEngine {
     createTables(started);
   }
 
-  /** Returns a connector for this process. Trino's driver is loaded by a separate class loader. */
+  /**
+   * Returns a connector that opens connections from the benchmark's own process. Trino's driver is
+   * loaded by a separate class loader.
+   */
   Connector connector() throws ReflectiveOperationException, IOException {
     if (driver == null) {
       throw new IllegalStateException("Trino is not started");
@@ -137,7 +140,7 @@ final class TrinoPeer implements PeerEngine {
     List<String> command = new ArrayList<>();
     command.add(java.toString());
     command.add("-Xmx" + settings.heap());
-    // the options of jvm.config in Trino's distribution
+    // These options match jvm.config in Trino's distribution.
     command.addAll(
         List.of(
             "-XX:+UseG1GC",
@@ -183,7 +186,7 @@ final class TrinoPeer implements PeerEngine {
           return;
         }
       } catch (IOException e) {
-        // the server is not listening yet
+        // The server is not listening yet; try again.
       }
       Thread.sleep(200);
     }
@@ -214,7 +217,7 @@ final class TrinoPeer implements PeerEngine {
     Files.writeString(done, "");
   }
 
-  /** Creates the partitioned table for point queries, which is kept between runs too. */
+  /** Creates the partitioned table for point queries, unless an earlier run has created it. */
   void createFlights() throws IOException {
     if (client == null) {
       throw new IllegalStateException("Trino is not started");

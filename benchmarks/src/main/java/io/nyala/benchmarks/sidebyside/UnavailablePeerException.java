@@ -1,6 +1,8 @@
 package io.nyala.benchmarks.sidebyside;
 
-/** Thrown if a peer cannot run on this machine. The message says what is missing. */
+/**
+ * Thrown if a benchmarked engine cannot run on this machine. The message states what is missing.
+ */
 final class UnavailablePeerException extends Exception {
   private static final long serialVersionUID = 1;
 

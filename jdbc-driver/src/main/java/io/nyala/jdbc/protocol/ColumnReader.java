@@ -22,7 +22,7 @@ final class ColumnReader {
    */
   private static final int MAX_INITIAL_CAPACITY = 1 << 16;
 
-  /** Maximum total size in bytes of the texts of a column. */
+  /** Maximum total size in bytes of the strings of a column. */
   private static final int MAX_TEXT_BYTES = 1 << 30;
 
   private final FrameTransport transport;

@@ -23,9 +23,9 @@ import org.apache.thrift.protocol.TProtocol;
  * This saves network round trips.
  *
  * <p>The later calls cannot know the handle of the operation, so they contain a handle of zeros.
- * Nyala's server takes it for the operation that the connection started last. The server answers
- * these calls only as far as that needs no waiting, and closes the operation only if the answers
- * contain the whole result.
+ * Nyala's server interprets this handle as the operation that the connection started last. The
+ * server answers each of these calls only if it can do so without waiting, and closes the operation
+ * only if the answers contain the whole result.
  *
  * <p>Each kind of call has its own Thrift client, because a client expects the answer to its last
  * call.

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Where the server is, and how to log in. The strings are null if the user has not given them and
- * there is no default value. {@code DriverProperty} describes the options.
+ * The server's address and the login options of a connection. The strings are null if the user has
+ * not given them and there is no default value. {@code DriverProperty} describes the options.
  */
 public interface ConnectionOptions {
   String host();

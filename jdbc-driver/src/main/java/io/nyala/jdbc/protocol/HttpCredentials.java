@@ -99,8 +99,8 @@ final class HttpCredentials {
   }
 
   /**
-   * Gets a Kerberos token without mutual authentication. The server refuses tokens that request it,
-   * if they are for the principal that SASL clients use.
+   * Gets a Kerberos token without mutual authentication. The server refuses HTTP tokens that
+   * request mutual authentication for the service principal of its SASL port.
    */
   private static byte[] kerberosToken(String server) throws GSSException {
     GSSManager manager = GSSManager.getInstance();

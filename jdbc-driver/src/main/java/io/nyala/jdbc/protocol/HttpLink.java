@@ -22,8 +22,8 @@ import org.apache.thrift.transport.TTransportException;
 
 /**
  * Sends each message as an HTTP POST. After a login with credentials, the server returns a cookie.
- * The cookie is used until the server does not accept it any longer. Used by one thread at a time,
- * except for {@link #abort}.
+ * The cookie is used until the server rejects it. Used by one thread at a time, except for {@link
+ * #abort}.
  */
 @SuppressWarnings("PatternMatchingInstanceof") // the driver supports Java 11
 final class HttpLink extends TEndpointTransport implements MessageTransport {
@@ -110,8 +110,8 @@ final class HttpLink extends TEndpointTransport implements MessageTransport {
   }
 
   /**
-   * Sends a message. Returns false if the server requires other credentials; it has not processed
-   * the message then.
+   * Sends a message. Returns false if the server answers with status 401. In that case the server
+   * has not processed the message.
    */
   private boolean post(byte[] message, Map<String, String> headers)
       throws IOException, TTransportException {

@@ -69,12 +69,12 @@ public interface ServerSession extends AutoCloseable {
   }
 
   /**
-   * Starts a statement. Returns although the statement may still be running.
+   * Starts a statement. The statement may still be running when this method returns.
    *
    * @param timeoutSeconds 0 for no timeout
    * @param firstRows maximum number of rows that the answer may contain; 0 always keeps the
    *     operation open
-   * @param start a new object that identifies this start for {@link #cancelStart}
+   * @param start a new object that identifies this execution in calls of {@link #cancelStart}
    */
   StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object start)
       throws SQLException;
@@ -103,8 +103,8 @@ public interface ServerSession extends AutoCloseable {
   void cancel(Operation operation) throws SQLException;
 
   /**
-   * Cancels a statement whose start the server has not answered. Does nothing if the server has
-   * answered it, or if the request was not sent.
+   * Cancels a statement while {@link #execute} still waits for the server's reply. Does nothing if
+   * the reply has arrived, or if the request was not sent.
    */
   void cancelStart(Object start) throws SQLException;
 

@@ -56,7 +56,7 @@ final class SocketLink implements MessageTransport {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
       socket.connect(new InetSocketAddress(options.host(), options.port()), millis);
-      // The handshake must not wait forever either.
+      // Limit each read of the handshake to three times the connect timeout, at least 3 s.
       socket.setSoTimeout(Math.max(millis, 1000) * 3);
       return options.usesTls() ? wrapInTls(options, socket) : socket;
     } catch (SSLException e) {
@@ -184,7 +184,7 @@ final class SocketLink implements MessageTransport {
     try {
       socket.close();
     } catch (IOException ignored) {
-      // There is nothing left to release.
+      // Ignored: the socket is no longer used.
     }
   }
 }

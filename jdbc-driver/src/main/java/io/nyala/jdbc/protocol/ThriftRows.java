@@ -99,7 +99,7 @@ final class ThriftRows {
     return new FetchedPage(reply.rows(), data);
   }
 
-  /** Returns the texts of the first column; empty if there is none. */
+  /** Returns the strings of the first column; empty if there is none. */
   static List<String> firstTexts(TRowSet rows) {
     if (rows == null || rows.getColumns() == null || rows.getColumns().isEmpty()) {
       return List.of();

@@ -46,7 +46,10 @@ import org.apache.thrift.transport.TTransportException;
  * MessageTransport}.
  */
 public final class ThriftWire implements ServerSession {
-  /** Thrift's states and their meaning. In all other states the operation is running. */
+  /**
+   * Maps Thrift's final operation states to those of the driver. In all other states the operation
+   * is running.
+   */
   private static final Map<TOperationState, State> STATES =
       Map.of(
           TOperationState.FINISHED_STATE, State.FINISHED,
@@ -88,14 +91,14 @@ public final class ThriftWire implements ServerSession {
   private final ReentrantLock callLock = new ReentrantLock(true);
 
   /**
-   * Lock that is held while a statement is cancelled before the server has answered its start. It
-   * keeps the next statement from starting, so that the server cannot cancel that one by mistake.
+   * Held while {@link #cancelStart} sends its request. It delays the next statement, so that the
+   * server cannot cancel the next statement by mistake.
    */
   private final Object startLock = new Object();
 
   /**
-   * Identifies the statement whose start the server has not answered. Guarded by {@link
-   * #startLock}.
+   * Identifies the statement whose execute request still waits for a reply; null if there is none.
+   * Guarded by {@link #startLock}.
    */
   private Object unansweredStart;
 
@@ -387,8 +390,9 @@ public final class ThriftWire implements ServerSession {
   }
 
   /**
-   * Cancels a statement that is still being compiled. The session's handle identifies it. Servers
-   * that do not support this refuse the request.
+   * Cancels a statement that is still being compiled. The statement has no operation handle yet, so
+   * the request carries the session's handle instead. Servers that do not support this refuse the
+   * request.
    */
   @Override
   public void cancelStart(Object start) throws SQLException {

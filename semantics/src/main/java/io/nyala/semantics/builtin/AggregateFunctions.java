@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Declares the aggregate functions and their types. {@link
+ * Declares the aggregate functions and their signatures. {@link
  * io.nyala.semantics.function.FunctionRegistry} describes their partial results.
  */
 final class AggregateFunctions {

@@ -2,7 +2,7 @@ package io.nyala.semantics.builtin;
 
 import io.nyala.semantics.function.FunctionTable;
 
-/** Declares the operators of arithmetic and of bits. */
+/** Declares the arithmetic and bitwise operators. */
 final class ArithmeticFunctions {
   private ArithmeticFunctions() {}
 

@@ -27,9 +27,9 @@ final class ArithmeticTypes {
   private ArithmeticTypes() {}
 
   /**
-   * Adapts a rule so that an integer literal whose other operand is a decimal counts as a decimal
-   * with as many digits as the literal has. For a {@code price} of type decimal(10,2), {@code price
-   * * 2} is decimal(12,2), as if 2 were decimal(1,0).
+   * Adapts a rule so that an integer literal whose other operand is a decimal is treated as a
+   * decimal with as many digits as the literal has. For a {@code price} of type decimal(10,2),
+   * {@code price * 2} is decimal(12,2), as if 2 were decimal(1,0).
    */
   static ConstantSignatureRule withLiteralsAsDecimals(SignatureRule rule) {
     return (name, actual, constants) -> {
@@ -100,8 +100,8 @@ final class ArithmeticTypes {
   }
 
   /**
-   * Returns the type of a unary plus. As in Hive, text stays text. (A unary minus converts text to
-   * a number.)
+   * Returns the signature of a unary plus. As in Hive, a string operand stays a string, whereas a
+   * unary minus converts it to a number.
    */
   static Signature unaryPlus(String name, List<DataType> actual) {
     Arguments.count(name, actual, 1, 1);

@@ -23,7 +23,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares functions over the elements of arrays and maps, and functions that split texts into
+ * Declares functions over the elements of arrays and maps, and functions that split strings into
  * arrays and maps.
  */
 final class ArrayFunctions {

@@ -23,7 +23,8 @@ import io.nyala.spi.type.TypeKind;
 import java.util.List;
 
 /**
- * Declares functions of structured texts and bytes: JSON, XML, URLs, character sets and encryption.
+ * Declares functions over structured strings and binary values: JSON, XML, URLs, character sets and
+ * encryption.
  */
 final class DocumentFunctions {
   private DocumentFunctions() {}
@@ -140,7 +141,10 @@ final class DocumentFunctions {
     return type.isCharacter() || type.kind() == TypeKind.VOID;
   }
 
-  /** Returns the signature for two arguments, each text or bytes. Decryption takes bytes only. */
+  /**
+   * Returns the signature of aes_encrypt and aes_decrypt. The key may be a string or binary. The
+   * data may be a string only if {@code acceptsStringData} is true, as it is for encryption.
+   */
   private static Signature cipherSignature(String name, List<DataType> actual, boolean texts) {
     Arguments.count(name, actual, 2, 2);
     for (int i = 0; i < 2; i++) {

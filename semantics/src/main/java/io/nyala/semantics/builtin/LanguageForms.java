@@ -4,7 +4,8 @@ import io.nyala.semantics.function.FunctionTable;
 
 /**
  * Declares names that SHOW FUNCTIONS lists and DESCRIBE FUNCTION explains but that have no kernel:
- * syntax, window and table functions, and values of the session. The planner implements them.
+ * syntax such as CASE, window functions, table functions, and session values such as
+ * current_user(). The planner implements them.
  */
 final class LanguageForms {
   private LanguageForms() {}

@@ -193,8 +193,8 @@ final class MathFunctions {
   }
 
   /**
-   * Returns the types of the rounding functions. If the number of digits is not constant, the
-   * result keeps the scale of the decimal.
+   * Returns the signature rule of the rounding functions. If the number of digits is not constant,
+   * the result keeps the scale of the decimal.
    */
   static ConstantSignatureRule roundingSignature(DecimalRounding decimals) {
     return (name, actual, constants) -> {

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Declares type names and conversions, assertions, identifiers, and the functions that return the
- * start of a period.
+ * Declares typeof, the conversion functions, assertions, uuid, likeall and likeany, and the
+ * functions that round a timestamp down to a period.
  */
 final class MiscFunctions {
   private MiscFunctions() {}
@@ -152,7 +152,7 @@ final class MiscFunctions {
     Arguments.count(name, actual, 1, 1);
     TypeKind kind = actual.get(0).kind();
     if (kind == TypeKind.TIMESTAMPLOCALTZ) {
-      return Signature.scalar(actual, actual.get(0)); // periods in UTC, as in Hive
+      return Signature.scalar(actual, actual.get(0)); // As in Hive, periods are computed in UTC.
     }
     if (kind != TypeKind.TIMESTAMP && kind != TypeKind.VOID) {
       throw Arguments.wrongTypes(name, actual, name + "(timestamp)");

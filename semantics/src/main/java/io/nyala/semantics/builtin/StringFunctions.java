@@ -290,7 +290,7 @@ final class StringFunctions {
     return Signature.scalar(Collections.nCopies(actual.size(), STRING), STRING);
   }
 
-  /** Returns the signature of functions that take texts and arrays of texts. */
+  /** Returns the signature of functions that take strings and arrays of strings. */
   private static Signature stringsOrArraysSignature(String name, List<DataType> actual) {
     if (actual.get(0).isNested()) {
       throw Arguments.wrongTypes(name, actual, name + "(string, string | array<string>, …)");

@@ -61,8 +61,8 @@ public final class CastKernels {
   }
 
   /**
-   * Converts as Java narrows numbers: saturates at the range of INT or BIGINT, then keeps the low
-   * bits.
+   * Converts a double to an integer as a Java cast does: saturates at the range of INT or BIGINT,
+   * then keeps the low bits.
    */
   public static long toInteger(double value, int bits) {
     return bits == 64 ? (long) value : narrow((int) value, bits);
@@ -196,7 +196,7 @@ public final class CastKernels {
     }
   }
 
-  /** Converts a FLOAT by its shortest decimal form. */
+  /** Converts a FLOAT to a decimal, starting from the digits that {@link Float#toString} prints. */
   public static void singleToDecimal(
       double value, int precision, int scale, Int128 result, NullFlag nulls) {
     if (Double.isFinite(value)) {
@@ -224,12 +224,13 @@ public final class CastKernels {
   }
 
   /**
-   * Rounds a number to a decimal type. The cost does not depend on the exponent, because no power
-   * of ten is computed.
+   * Rounds a number to a decimal type. Numbers that are far too large or too small are handled
+   * first, so that a huge exponent does not cause the computation of a huge power of ten.
    */
   static void roundToDecimal(
       BigDecimal value, int precision, int scale, Int128 result, NullFlag nulls) {
-    // number of digits before the decimal point; if negative, the number of zeros after it
+    // The number of digits before the decimal point. A negative value gives the number of leading
+    // zeros after the point.
     long digits = value.precision() - (long) value.scale();
     if (value.signum() == 0 || digits < -scale) {
       result.set(0);

@@ -55,7 +55,7 @@ public final class InstantKernels {
     return instant.seconds;
   }
 
-  /** Ignores the format, which only applies to texts. */
+  /** Returns the seconds since 1970. The format applies only to string arguments and is ignored. */
   public static long unixTimestamp(TimestampHolder instant, ByteRange format) {
     return instant.seconds;
   }

@@ -19,7 +19,7 @@ import java.time.ZoneId;
 /**
  * Formats nested values as HiveServer2 sends them to clients: {@code [1,2]}, {@code {"a":1}},
  * {@code {"f":1,"g":null}}. The format resembles JSON, but map keys are quoted only if they are
- * texts or dates, and BINARY is printed without conversion. Not thread-safe; use one instance per
+ * strings or dates, and BINARY is printed without conversion. Not thread-safe; use one instance per
  * thread.
  */
 public final class NestedText {
@@ -143,7 +143,7 @@ public final class NestedText {
     int characters = 0;
     for (int i = 0; i < bytes.length; i++) {
       byte b = bytes.at(i);
-      characters += (b & 0xC0) == 0x80 ? 0 : 1;
+      characters += (b & 0xC0) == 0x80 ? 0 : 1; // Skips UTF-8 continuation bytes.
       appendEscaped(b, out);
     }
     if (type instanceof CharType padded) {

@@ -179,7 +179,7 @@ public final class NumberText {
   /** Returns whether the exponent has more than two digits, which HiveDecimal does not accept. */
   private static boolean hasLongExponent(byte[] data, int from, int end) {
     for (int i = from; i < end; i++) {
-      if ((data[i] | 0x20) == 'e') {
+      if ((data[i] | 0x20) == 'e') { // Matches e and E.
         int digits = i + 1 < end && (data[i + 1] == '-' || data[i + 1] == '+') ? i + 2 : i + 1;
         return end - digits > 2;
       }

@@ -20,7 +20,7 @@ final class ColumnStages {
   private final Function<Expression, ExpressionEvaluator> compiler;
 
   /**
-   * @param compiler returns evaluators for expressions that need no stages
+   * @param compiler creates the evaluator of an expression that has no nested values
    */
   ColumnStages(EvaluationContext context, Function<Expression, ExpressionEvaluator> compiler) {
     this.context = context;

@@ -17,14 +17,14 @@ import java.util.SortedSet;
  */
 final class CommonSubexpressions {
   /**
-   * Larger expressions are not searched, because comparing their parts takes longer than it may
-   * save.
+   * Maximum total number of nodes that are searched. For larger expressions, comparing the parts
+   * takes more time than sharing them could save.
    */
   private static final int MAX_NODES = 1_000;
 
   /**
-   * Expressions that are computed together become one method. This is the largest number of nodes
-   * in such a method, because the JIT must compile it.
+   * Maximum number of nodes in a group of expressions that are computed together. A group becomes
+   * one generated method, which must stay small enough for the JIT compiler.
    */
   private static final int MAX_NODES_PER_GROUP = 80;
 
@@ -75,10 +75,10 @@ final class CommonSubexpressions {
   }
 
   /**
-   * Groups expressions that should be computed together, given by their positions. Expressions are
-   * grouped if one of them always computes a subexpression that another needs. Expressions over a
-   * single column are only grouped with others over the same column, because they may be computed
-   * once per dictionary entry.
+   * Returns groups of expressions that should be computed together, as lists of positions in {@code
+   * expressions}. Expressions are grouped if one of them always computes a subexpression that
+   * another needs. Expressions over a single column are only grouped with others over the same
+   * column, because they may be computed once per dictionary entry.
    */
   static List<List<Integer>> groupBySharedWork(List<Expression> expressions) {
     if (expressions.size() == 1) {

@@ -77,6 +77,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       rowsToInterpret -= rows;
       return null;
     }
+    // There is one program for each combination of the two flags.
     int index = (flat ? 1 : 0) + (filter ? 2 : 0);
     RowProgram program = programs[index];
     if (program == null && compilable) {
@@ -105,8 +106,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   }
 
   /**
-   * Returns whether the flat program can be used. Programs with random numbers always use the same
-   * variant, because the state belongs to the program.
+   * Returns whether the flat program can be used. Non-deterministic expressions always use the
+   * general program: each program has its own random generator, so switching programs would restart
+   * the sequence.
    */
   private boolean isFlat(VectorView[] views, int size) {
     for (VectorView view : views) {

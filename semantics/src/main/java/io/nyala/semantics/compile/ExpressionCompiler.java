@@ -21,9 +21,10 @@ import org.codehaus.commons.compiler.CompileException;
 import org.codehaus.commons.compiler.InternalCompilerException;
 
 /**
- * Creates batch processors for filters and projections. Generates a class per shape of an
- * expression and caches it for all processors of the process. Literals are not part of the shape.
- * Expressions that cannot be compiled are interpreted. Thread-safe; use one instance per process.
+ * Creates batch processors for filters and projections. Generates one class per expression shape
+ * (the expression without the values of its literals) and caches it for all processors of the
+ * process. Expressions that cannot be compiled are interpreted. Thread-safe; use one instance per
+ * process.
  */
 public final class ExpressionCompiler {
   private static final int MAX_CACHED_CLASSES = 2_000;
@@ -57,7 +58,8 @@ public final class ExpressionCompiler {
   }
 
   /**
-   * Creates a compiler that never compiles, for tests and to switch off compilation in operation.
+   * Creates a compiler that never compiles, for tests and to switch off compilation on a production
+   * server.
    */
   public static ExpressionCompiler interpreting() {
     return new ExpressionCompiler(false, 0);
@@ -194,7 +196,10 @@ public final class ExpressionCompiler {
         : Optional.empty();
   }
 
-  /** Creates a new program of the source's shape; empty if the source cannot be compiled. */
+  /**
+   * Creates a new instance of the class that is compiled from the source; empty if the source
+   * cannot be compiled.
+   */
   Optional<RowProgram> createProgram(GeneratedSource source, EvaluationContext context) {
     Constructor<? extends RowProgram> constructor = classes.get(source.text());
     try {
@@ -210,7 +215,10 @@ public final class ExpressionCompiler {
     }
   }
 
-  /** Synchronized, because the tasks of a query often need the same class at the same moment. */
+  /**
+   * Compiles a class body and caches its constructor. Synchronized, because the tasks of a query
+   * often need the same class at the same moment.
+   */
   private synchronized Constructor<? extends RowProgram> compile(String body)
       throws CompileException, ReflectiveOperationException {
     Constructor<? extends RowProgram> known = classes.get(body);

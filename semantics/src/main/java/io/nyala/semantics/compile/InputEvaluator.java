@@ -8,7 +8,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
 
-/** Returns an input column, which it decodes if necessary, or a literal. */
+/** Evaluates a column reference or a literal. A lazy input column is decoded. */
 record InputEvaluator(Expression expression) implements ExpressionEvaluator {
   @Override
   public Vector project(VectorBatch batch, int[] rows, int count) {

@@ -13,9 +13,9 @@ import org.codehaus.janino.Scanner;
 import org.codehaus.janino.UnitCompiler;
 
 /**
- * Compiles Java classes one after the other with Janino. Keeps what Janino learned about existing
- * and missing classes from one compilation to the next, because these look-ups would otherwise take
- * five sixths of the compilation time. Not thread-safe.
+ * Compiles Java classes one after the other with Janino. Caches Janino's class look-ups, including
+ * failed ones, across compilations, because these look-ups would otherwise take five sixths of the
+ * compilation time. Not thread-safe.
  */
 final class JavaCompiler {
   private final ClassLoader parent;

@@ -13,7 +13,7 @@ sealed interface ProjectionStep {
    *
    * @param rows the positions to take from the batch, {@code count} of them
    * @param columns the output columns, which all steps fill together
-   * @return size in bytes of the texts, arrays and maps that were created
+   * @return size in bytes of the strings, arrays and maps that were created
    */
   long project(VectorBatch batch, int[] rows, int count, Vector[] columns);
 

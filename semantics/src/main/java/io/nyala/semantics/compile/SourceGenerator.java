@@ -26,10 +26,10 @@ import java.util.function.Supplier;
 
 /**
  * Generates the Java source of expressions. The code per row is straight-line code over local
- * variables. Wide values are held in fields, and kernels are called as static methods. Every node
- * becomes a {@link GeneratedValue}. A node that occurs several times is computed once, at a point
- * that every row passes. Large subtrees become methods of their own, so that the JIT can compile
- * each of them.
+ * variables. Values that are not primitives, such as strings and 128-bit decimals, are held in
+ * reusable fields, and kernels are called as static methods. Every node becomes a {@link
+ * GeneratedValue}. A node that occurs several times is computed once, at a point that every row
+ * passes. Large subtrees become methods of their own, so that the JIT can compile each of them.
  */
 final class SourceGenerator {
   private static final int MAX_NODES_PER_METHOD = 40;
@@ -37,7 +37,10 @@ final class SourceGenerator {
   /** Children of a large node get their own methods if they have more nodes than this. */
   private static final int MAX_INLINE_CHILD_NODES = 12;
 
-  /** Checks for cancellation in an outer loop, so that the inner loop does nothing but the work. */
+  /**
+   * The head of the generated loop over rows. Cancellation is checked in an outer loop, so that the
+   * inner loop contains only the expression's code.
+   */
   private static final String ROW_LOOP =
       """
       for (int from = 0; from < count; from += UNCHECKED_ROWS) {
@@ -75,7 +78,7 @@ final class SourceGenerator {
 
   private GeneratedSource run(List<Expression> expressions, boolean filter) {
     String main = filter ? generateFilter(expressions.get(0)) : generateProjection(expressions);
-    String bind = generateBindMethod(); // This call may add fields.
+    String bind = generateBindMethod(); // May add to fields, so it runs first.
     String text =
         "private final io.nyala.semantics.value.NullFlag nf = new"
             + " io.nyala.semantics.value.NullFlag();\n"

@@ -58,7 +58,7 @@ final class StagedEvaluator implements ExpressionEvaluator {
     }
     for (int i = 0; i < inputColumnCount; i++) {
       if (columns[i] == null) {
-        columns[i] = columns[columns.length - 1]; // placeholder for a column that nobody reads
+        columns[i] = columns[columns.length - 1]; // Placeholder for an unused column.
       }
     }
     return new VectorBatch(count, columns);

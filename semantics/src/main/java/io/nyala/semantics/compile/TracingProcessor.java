@@ -41,7 +41,7 @@ final class TracingProcessor implements BatchProcessor {
 
   /**
    * Wraps a processor if some of its expressions come from views or policies. Returns the processor
-   * itself if all expressions are the statement's own.
+   * itself if all expressions come from the user's statement.
    */
   static BatchProcessor wrapIfNeeded(
       BatchProcessor processor,

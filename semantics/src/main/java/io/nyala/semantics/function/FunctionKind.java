@@ -7,8 +7,8 @@ public enum FunctionKind {
   /** Returns one value for many rows. */
   AGGREGATE,
   /**
-   * Syntax, or a value of the session. The planner implements it; the registry only has its name
-   * and documentation.
+   * Syntax such as CASE, or a session value such as current_user(). The planner implements it; the
+   * registry only has its name and documentation.
    */
   FORM,
   /**

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The registry of all functions. Names are in lower case. Operators are functions named by their
- * sign ({@code +}, {@code <=}, {@code like}, {@code div}; unary minus is {@code negative}).
+ * The registry of all functions. Names are in lower case. Operators are functions whose name is
+ * their symbol ({@code +}, {@code <=}, {@code like}, {@code div}; unary minus is {@code negative}).
  * Immutable and thread-safe.
  *
  * <p>Aggregate functions have partial results, which tasks exchange. The list gives their columns
@@ -54,7 +54,7 @@ public final class FunctionRegistry {
     this.functions = Collections.unmodifiableMap(new TreeMap<>(functions));
   }
 
-  /** Finds the function of a name, which may be in any case. */
+  /** Finds a function by name, ignoring case. */
   public Optional<FunctionDefinition> find(String name) {
     return Optional.ofNullable(functions.get(name.toLowerCase(Locale.ROOT)));
   }

@@ -31,7 +31,10 @@ public final class FunctionTable {
     return add(new Entry(name, FunctionKind.AGGREGATE, summary));
   }
 
-  /** Documents a name that is not a function of values. Calling it as a function is an error. */
+  /**
+   * Documents a syntactic form or a session value, which the planner implements. Resolving it as an
+   * ordinary function is an error.
+   */
   public Entry form(String name, String summary) {
     return addDocumentationOnly(name, FunctionKind.FORM, summary);
   }
@@ -149,7 +152,10 @@ public final class FunctionTable {
       return this;
     }
 
-    /** Declares overloads that follow a rule. Replaces overloads with fixed types. */
+    /**
+     * Declares a rule that computes the signature from the argument types. Overloads added with
+     * {@link #overload} are then ignored.
+     */
     public Entry types(SignatureRule newRule) {
       return typesByConstants((name, actual, constants) -> newRule.resolve(name, actual));
     }

@@ -72,8 +72,8 @@ public record Kernel(
    * there is no narrower method. The caller then widens the arguments and takes the low half of the
    * result.
    *
-   * @throws IllegalStateException if there is no such method; a test over the whole registry
-   *     excludes this
+   * @throws IllegalStateException if there is no such method; a test checks that every function of
+   *     the registry has its kernels
    */
   public static Kernel find(
       Class<?> owner, String name, List<DataType> arguments, DataType result, int... constants) {

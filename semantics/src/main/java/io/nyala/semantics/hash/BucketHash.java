@@ -40,7 +40,7 @@ public final class BucketHash {
     for (int c = 0; c < columns.length; c++) {
       VectorView view = VectorView.of(columns[c]);
       FlatVector flat = view.flat();
-      // Values that many rows share are hashed once.
+      // Hash each dictionary entry once, unless the dictionary is larger than the batch.
       boolean shared = flat.size() <= size || !(columns[c] instanceof DictionaryVector);
       if (shared) {
         if (hashes.length < flat.size()) {

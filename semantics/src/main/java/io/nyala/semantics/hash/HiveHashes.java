@@ -15,7 +15,9 @@ import java.math.BigDecimal;
 public final class HiveHashes {
   private HiveHashes() {}
 
-  /** Returns the suffix of the names of the methods for a type. */
+  /**
+   * Returns the suffix of the hash methods for a type, such as {@code Long} in {@code murmurLong}.
+   */
   public static String suffix(DataType type) {
     return switch (type.kind()) {
       case BOOLEAN, TINYINT, VOID -> "Small";

@@ -74,6 +74,7 @@ public final class LiteralSet {
     texts[slot] = text;
   }
 
+  /** Returns the bits of a double, with one representation for both zeros and for all NaNs. */
   private static long canonicalBits(double value) {
     return value == 0 ? 0 : Double.doubleToLongBits(value);
   }

@@ -33,12 +33,14 @@ public final class ConstantFolder {
   private static final int MAX_LITERAL_BYTES = 64 << 10;
 
   /**
-   * Maximum size in bytes of an array, map or struct in a plan. It is larger, because such literals
-   * often are lists for look-ups.
+   * Maximum size in bytes of an array, map or struct in a plan. The limit is higher than {@link
+   * #MAX_LITERAL_BYTES}, because nested literals often serve as look-up tables.
    */
   private static final int MAX_NESTED_LITERAL_BYTES = 1 << 20;
 
+  /** Literals up to this size are always folded and are not charged to the total limit. */
   private static final int SMALL_LITERAL_BYTES = 1 << 10;
+
   private static final int MAX_TOTAL_LITERAL_BYTES = 16 << 20;
 
   private static final EvaluationContext NO_QUERY =

@@ -197,8 +197,8 @@ public final class Interpreter {
   }
 
   /**
-   * Evaluates AND (or OR), which is false (or true) as soon as one argument is. Each argument is
-   * evaluated only for the rows that are still undecided.
+   * Evaluates AND or OR. A row is decided as soon as one argument equals {@code deciding}: false
+   * for AND, true for OR. Each argument is evaluated only for the rows that are still undecided.
    */
   private Vector evaluateAndOr(List<Expression> arguments, VectorBatch batch, boolean deciding) {
     int size = batch.size();

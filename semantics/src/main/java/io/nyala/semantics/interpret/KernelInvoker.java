@@ -106,8 +106,8 @@ final class KernelInvoker {
   }
 
   /**
-   * Clears references to the last row's texts. They point to arrays with the texts of all rows,
-   * which must not stay in memory longer than the batch.
+   * Clears the references to the last row's strings. They point to arrays with the strings of all
+   * rows, which must not stay in memory longer than the batch.
    */
   private void clearTextArguments() {
     for (int i = 0; i < parameters.length; i++) {

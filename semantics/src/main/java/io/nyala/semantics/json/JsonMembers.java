@@ -26,8 +26,8 @@ public final class JsonMembers {
   }
 
   /**
-   * Returns the value of a member: texts without quotes, other values as JSON. Returns null if the
-   * member is missing or is the JSON value null.
+   * Returns the value of a member: strings without quotes, other values as JSON. Returns null if
+   * the member is missing or is the JSON value null.
    */
   public @Nullable String text(String key) {
     Object value = members.get(key);

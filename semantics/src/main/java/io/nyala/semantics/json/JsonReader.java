@@ -11,10 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one JSON value (RFC 8259) into a Map in the text's order, a List, a String, a Boolean, a
- * Long, BigInteger or Double, or null. As in Hive, strings may contain control characters, the last
- * of several equal keys wins, and text after the value is ignored. Use an instance for one text
- * only.
+ * Parses one JSON value (RFC 8259) into a Map that keeps the order of the members, a List, a
+ * String, a Boolean, a Long, BigInteger or Double, or null. As in Hive, strings may contain control
+ * characters, the last of several equal keys wins, and text after the value is ignored. Use an
+ * instance for one text only.
  */
 final class JsonReader {
   /** Maximum number of digits of a whole number. */

@@ -4,14 +4,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes values in the form that {@link JsonReader} returns as JSON without white space. */
+/**
+ * Serializes values to JSON without white space. Accepts the Java types that {@link JsonReader}
+ * returns.
+ */
 public final class JsonWriter {
   private static final String HEX = "0123456789ABCDEF";
 
   private JsonWriter() {}
 
   /**
-   * @param value a map, a list, a text, a number, a boolean or null; maps and lists contain such
+   * @param value a map, a list, a string, a number, a boolean or null; maps and lists contain such
    *     values
    */
   public static String write(@Nullable Object value) {

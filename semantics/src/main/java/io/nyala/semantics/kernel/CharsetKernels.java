@@ -12,13 +12,13 @@ import java.nio.charset.IllegalCharsetNameException;
 import java.nio.charset.UnsupportedCharsetException;
 import org.jspecify.annotations.Nullable;
 
-/** Converts texts between UTF-8 and other character sets. */
+/** Converts strings between UTF-8 and other character sets. */
 public final class CharsetKernels {
   private CharsetKernels() {}
 
   /**
-   * Caches the character set of the last name. Not thread-safe; each call site has its own
-   * instance.
+   * Caches the character set that was last looked up by name. Not thread-safe; each call site has
+   * its own instance.
    */
   public static final class NamedCharset {
     private final ByteRange lastName = new ByteRange();

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class CipherKernels {
   private CipherKernels() {}
 
-  /** Caches the cipher with the last key. Not thread-safe; each call site has its own instance. */
+  /**
+   * Caches the cipher that was initialized with the most recent key. Not thread-safe; each call
+   * site has its own instance.
+   */
   public static final class Aes {
     private final ByteRange lastKey = new ByteRange();
     private @Nullable Cipher cipher;

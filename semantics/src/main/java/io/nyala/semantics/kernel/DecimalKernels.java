@@ -132,7 +132,7 @@ public final class DecimalKernels {
     }
   }
 
-  /** Multiplies two decimals of the {@code long} kind. The product always fits 128 bits. */
+  /** Multiplies two decimals of at most 18 digits. The product always fits 128 bits. */
   public static void multiply(
       long a,
       long b,

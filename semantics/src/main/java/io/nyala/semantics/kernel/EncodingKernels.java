@@ -96,7 +96,7 @@ public final class EncodingKernels {
 
   /**
    * Decodes Base64 as leniently as Hive's decoder: skips characters outside the alphabet and drops
-   * an incomplete end.
+   * a final character that is too short to form a byte.
    */
   public static void unbase64(ByteRange text, BytesBuilder result) {
     byte[] kept = new byte[text.length];
@@ -199,10 +199,11 @@ public final class EncodingKernels {
         nulls.isNull = true;
         return;
       }
-      letter &= ~0x20;
+      letter &= ~0x20; // Converts an ASCII letter to upper case.
       if (letter < 'A' || letter > 'Z') {
         continue;
       }
+      // The string holds the Soundex digit of each letter from A to Z.
       byte code = (byte) "01230120022455012623010202".charAt(letter - 'A');
       if (result.size() == start) {
         result.append((byte) letter);

@@ -22,7 +22,10 @@ public final class FormatKernels {
   private static final int MAX_DIGITS = 1_000;
   private static final int MAX_WIDTH = 100_000;
 
-  /** Most characters before a conversion's letter. The JDK needs quadratic time to refuse more. */
+  /**
+   * Maximum length of the flags and widths of one format specifier. The JDK takes quadratic time to
+   * reject longer specifiers.
+   */
   private static final int MAX_SPECIFIER = 100;
 
   private static final Pattern WIDTH =
@@ -123,11 +126,11 @@ public final class FormatKernels {
   }
 
   /**
-   * Formats values as java.util.Formatter does. The arguments are texts. The first one has one
-   * letter for the original type of each value: {@code B b s i l f d} for BOOLEAN, TINYINT,
+   * Formats values as java.util.Formatter does. All arguments are strings. The first argument has
+   * one letter for the original type of each value: {@code B b s i l f d} for BOOLEAN, TINYINT,
    * SMALLINT, INT, BIGINT, FLOAT and DOUBLE, any other letter for text.
    *
-   * @param parts letters, pattern, values
+   * @param parts the type letters, then the format string, then the values
    */
   @NullAware
   public static void printf(
@@ -152,7 +155,10 @@ public final class FormatKernels {
     }
   }
 
-  /** Collects the result of printf, whose format can repeat a long value any number of times. */
+  /**
+   * Collects the result of printf and limits its length, because a format can repeat a long value
+   * any number of times.
+   */
   private static final class LimitedText implements Appendable {
     private final StringBuilder text = new StringBuilder();
 
@@ -206,8 +212,8 @@ public final class FormatKernels {
   }
 
   /**
-   * Checks the widths in a pattern, because a width determines the length of the result whatever
-   * the values are.
+   * Rejects very large widths in a format string, because they would produce a huge result even for
+   * short values.
    */
   private static void checkWidths(String pattern) {
     Matcher matcher = WIDTH.matcher(pattern);

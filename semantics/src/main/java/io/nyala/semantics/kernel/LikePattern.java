@@ -7,10 +7,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches texts with a LIKE pattern. Keeps the pattern compiled until it changes. {@code %} matches
- * any run of characters and {@code _} any single character. A backslash makes a following {@code %}
- * or {@code _} literal; elsewhere it stands for itself. A pattern without {@code _} is matched by a
- * search for its literal parts in order. Not thread-safe; each call site has its own instance.
+ * Matches strings against a LIKE pattern. Keeps the pattern compiled until it changes. {@code %}
+ * matches any run of characters and {@code _} any single character. A backslash makes a following
+ * {@code %} or {@code _} literal; elsewhere it stands for itself. A pattern without {@code _} is
+ * matched by a search for its literal parts in order. Not thread-safe; each call site has its own
+ * instance.
  */
 public final class LikePattern {
   private static final int ANY_RUN = -1;
@@ -84,7 +85,9 @@ public final class LikePattern {
     return compiled && Arrays.equals(source, 0, source.length, pattern.data, pattern.start, end);
   }
 
-  /** Sets the query whose cancellation ends long matches, and returns this pattern. */
+  /**
+   * Makes long matches stop when the query of the given context is cancelled. Returns this pattern.
+   */
   LikePattern cancellableBy(EvaluationContext context) {
     cancellation = context.cancellation();
     return this;

@@ -159,7 +159,7 @@ public final class MathKernels {
     return result;
   }
 
-  /** Saturates at the range of BIGINT. */
+  /** Rounds down to an integer. The result saturates at the range of BIGINT. */
   public static long floor(double value) {
     return (long) Math.floor(value);
   }

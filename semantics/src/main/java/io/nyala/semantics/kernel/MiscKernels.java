@@ -7,7 +7,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.UUID;
 
-/** Assertions and identifiers. */
+/** The kernels of assert_true, enforce_constraint and uuid. */
 public final class MiscKernels {
   private MiscKernels() {}
 

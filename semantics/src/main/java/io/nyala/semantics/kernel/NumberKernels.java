@@ -87,7 +87,10 @@ public final class NumberKernels {
     return remainder(a, b, nulls);
   }
 
-  /** As in Hive, the intermediate sum wraps for INT and BIGINT; smaller types are added as INT. */
+  /**
+   * Computes pmod as {@code (a % b + b) % b}. As in Hive, the intermediate sum wraps for INT and
+   * BIGINT; smaller types are added as INT.
+   */
   public static long positiveRemainder(long a, long b, int bits, NullFlag nulls) {
     if (b == 0) {
       nulls.isNull = true;

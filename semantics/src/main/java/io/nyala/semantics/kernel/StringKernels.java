@@ -24,7 +24,7 @@ public final class StringKernels {
    */
   private static final int MAX_EDITED = 1 << 20;
 
-  /** Most characters whose case is changed in one call of the JDK. */
+  /** Maximum number of characters that are passed to one case conversion of the JDK. */
   private static final int CASE_PIECE = 1024;
 
   private StringKernels() {}
@@ -36,7 +36,7 @@ public final class StringKernels {
   }
 
   /**
-   * Concatenates texts with the first argument as separator. NULLs among the other arguments are
+   * Concatenates strings with the first argument as separator. NULLs among the other arguments are
    * left out.
    */
   @NullAware
@@ -128,9 +128,9 @@ public final class StringKernels {
   }
 
   /**
-   * Converts a text in pieces, because the JDK needs quadratic time for letters such as the sharp s
-   * and the capital sigma. A piece ends after a space if it has one, because the small form of a
-   * sigma depends on its word.
+   * Changes the case of a string in pieces, because the JDK needs quadratic time for letters such
+   * as the sharp s and the capital sigma. A piece ends after a space if it has one, because the
+   * lower-case form of a sigma depends on its position in the word.
    */
   private static void changeCase(
       String text, boolean upper, EvaluationContext context, BytesBuilder result) {
@@ -319,7 +319,10 @@ public final class StringKernels {
     return offset < 0 ? 0 : Utf8.charactersBefore(text, offset) + 1L;
   }
 
-  /** Finds a text. As in Hive, the result is 0 if the position is NULL or below 1. */
+  /**
+   * Returns the position of the first occurrence of {@code part} at or after a position. As in
+   * Hive, the result is 0 if the position is NULL or below 1.
+   */
   @NullAware
   public static long locate(
       ByteRange part,

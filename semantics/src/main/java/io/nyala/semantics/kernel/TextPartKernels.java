@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that split texts into arrays and maps. */
+/** Functions that split strings into arrays and maps. */
 public final class TextPartKernels {
   /**
    * Maximum number of entries of a map. Each entry needs several objects while the text is split.

@@ -34,7 +34,7 @@ public final class UrlKernels {
 
   /**
    * Returns a part of a URL. The result is NULL if the text is not a URL, the URL does not have the
-   * part, or the part does not exist.
+   * part, or the part name is unknown.
    */
   public static void parseUrl(
       ByteRange text, ByteRange part, ParsedUrl state, BytesBuilder result, NullFlag nulls) {

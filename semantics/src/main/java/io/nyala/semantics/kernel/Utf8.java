@@ -123,7 +123,7 @@ public final class Utf8 {
    */
   private static int indexOfWithKmp(
       byte[] data, int from, int end, byte[] part, int partStart, int partLength) {
-    // length of the longest border of each prefix of the part
+    // For each prefix of the part: the length of its longest proper prefix that is also a suffix.
     int[] borders = new int[partLength];
     for (int i = 1, k = 0; i < partLength; i++) {
       while (k > 0 && part[partStart + i] != part[partStart + k]) {

@@ -33,8 +33,8 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 
 /**
- * Evaluates XPath 1.0 over XML texts. Documents come from users, so a document type declaration is
- * refused: documents can therefore not refer to files or addresses or expand entities. The path is
+ * Evaluates XPath 1.0 over XML texts. Documents come from users, so document type declarations are
+ * rejected. This prevents references to files or URLs and the expansion of entities. The path is
  * kept compiled until it changes. Not thread-safe; each call site has its own instance.
  */
 public final class XmlPath {
@@ -60,15 +60,21 @@ public final class XmlPath {
    */
   private static final int MAX_NODES = BytesBuilder.LIMIT >> 6;
 
-  /** Number of steps that the evaluator takes in a fraction of a second. */
+  /**
+   * Number of steps that the JDK's evaluator takes in a fraction of a second. Evaluations that may
+   * take more steps use the cancellable form of the path.
+   */
   private static final double EASY_STEPS = 1e7;
 
-  /** Number of characters that the evaluator copies or compares in a fraction of a second. */
+  /**
+   * Number of characters that the JDK's evaluator copies or compares in a fraction of a second.
+   * Evaluations that may read more use the cancellable form of the path.
+   */
   private static final double EASY_CHARACTERS = 2e8;
 
   /**
-   * Maximum total length of the string values of all elements. A text counts once for each element
-   * around it. The evaluator may compute all these values without passing a guard.
+   * Maximum total length of the string values of all elements. A text node is counted once for each
+   * enclosing element. The evaluator may compute all these values without a check for cancellation.
    */
   private static final long MAX_NESTED_TEXT = 500_000_000L;
 
@@ -78,15 +84,19 @@ public final class XmlPath {
   /** Number of characters that the parser reads between two checks for cancellation. */
   private static final int CANCELLATION_CHECK_INTERVAL = 1 << 20;
 
-  /** The JDK also offers this function of XSLT, which reads the properties of the process. */
+  /**
+   * Matches calls of the XSLT function system-property. They are rejected, because the JDK would
+   * return the system properties of this process.
+   */
   private static final Pattern SYSTEM_PROPERTY = Pattern.compile("system-property\\s*+\\(");
 
+  /** An always-true predicate. Reading its variable checks whether the query was cancelled. */
   private static final String GUARD = "[$running]";
 
   /**
-   * Matches what can visit nodes once for each other node: a predicate, a step to the parent, and a
-   * step after {@code //} or a named axis (XPath 1.0, sections 2 and 3.7). Group 1 matches
-   * literals, so that their text is not taken for these.
+   * Matches the parts of a path that can cause a nested loop over the nodes: a predicate, a step to
+   * the parent, and a step after {@code //} or a named axis (XPath 1.0, sections 2 and 3.7). Group
+   * 1 matches string literals, so that their content is not mistaken for such parts.
    */
   private static final Pattern LOOP =
       Pattern.compile(
@@ -172,7 +182,7 @@ public final class XmlPath {
     }
   }
 
-  /** Returns whether the present path needs its cancellable form for a document of this size. */
+  /** Returns whether the current path needs its cancellable form for a document of this size. */
   private boolean canTakeLong(int nodes, int bytes) {
     double rounds = Math.pow(nodes, loops);
     return (loops > 0 && rounds * nodes > EASY_STEPS)
@@ -210,9 +220,10 @@ public final class XmlPath {
   }
 
   /**
-   * Returns the path with a predicate in each loop that is always true. The JDK's evaluator cannot
-   * be interrupted, but it asks for the predicate's variable at each node. Operations that take
-   * long without visiting a node are replaced with {@link XmlPathFunctions}.
+   * Compiles a cancellable form of the path, which has {@link #GUARD} in each loop. The JDK's
+   * evaluator cannot be interrupted, but it resolves the guard's variable at each node, and the
+   * resolver checks for cancellation. Operations that take long without visiting a node are
+   * replaced with {@link XmlPathFunctions}.
    */
   private XPathExpression cancellable(ByteRange path) {
     XPathExpression current = guarded;
@@ -294,7 +305,8 @@ public final class XmlPath {
       if (!withGuards) {
         return factory.newXPath().compile(text);
       }
-      // Only the functions of the resolver become callable; they see nothing but their arguments.
+      // Enabling extension functions exposes only XmlPathFunctions, which can access nothing but
+      // their arguments.
       factory.setFeature(
           "http://www.oracle.com/xml/jaxp/properties/enableExtensionFunctions", true);
       factory.setXPathFunctionResolver(new XmlPathFunctions(() -> cancellation.check()));

@@ -21,7 +21,10 @@ import org.w3c.dom.Text;
  * sets (XPath 1.0, section 3.4) and searches in texts (section 4.2).
  */
 final class XmlPathFunctions implements XPathFunctionResolver {
-  /** Without a namespace context, the JDK takes a prefix for the name of its namespace. */
+  /**
+   * Prefix of the function names. It is also their namespace URI, because the JDK uses the prefix
+   * as the URI if no namespace context is set.
+   */
   private static final String PREFIX = "nyala";
 
   private static final Pattern NUMBER = Pattern.compile("-?+(?:\\d++\\.?+\\d*+|\\.\\d++)");
@@ -32,7 +35,10 @@ final class XmlPathFunctions implements XPathFunctionResolver {
     this.cancellationCheck = cancellationCheck;
   }
 
-  /** Returns the text of a call. Searches expect strings as arguments. */
+  /**
+   * Returns the XPath source of a call to one of these functions. The arguments of search functions
+   * must already be strings.
+   */
   static String call(String name, String arguments) {
     return PREFIX + ":" + name + "(" + arguments + ")";
   }

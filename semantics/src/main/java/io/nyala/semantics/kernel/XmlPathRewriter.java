@@ -16,11 +16,11 @@ final class XmlPathRewriter {
   /**
    * A rewritten path.
    *
-   * @param isChanged whether the path has an operation that can take long
+   * @param isChanged whether a slow operation of the path was rewritten
    * @param comparesNodes whether the path may convert a text once for each node of a set
    * @param searchesTexts whether the path searches for a text that is not a literal
    * @param longestLiteral length of the longest literal that a rewritten search looks for
-   * @param copies how many texts the path concatenates; at least 1
+   * @param copies how many strings the path concatenates; at least 1
    */
   record Result(
       String path,
@@ -50,10 +50,16 @@ final class XmlPathRewriter {
     }
   }
 
-  /** The JDK throws an exception for each pair of nodes in which a text is no number. */
+  /**
+   * Estimated cost, in characters, of comparing two nodes. It is high because the JDK throws an
+   * exception internally for each value that is not a number.
+   */
   private static final int NODE_PAIR_COST = 100;
 
-  /** A search for a literal up to this length takes about as long as a copy of the text. */
+  /**
+   * Maximum length of a literal whose search is not rewritten. Such a search takes about as long as
+   * copying the searched string.
+   */
   private static final int SHORT_LITERAL = 16;
 
   private static final Pattern TOKEN =
@@ -130,7 +136,7 @@ final class XmlPathRewriter {
     return token;
   }
 
-  /** Returns how tightly an operator binds; 0 if the token is no operator. */
+  /** Returns how tightly an operator binds; 0 if the token is not an operator. */
   private static int precedence(String token) {
     return LOOSE_OPERATORS.getOrDefault(
         token, ARITHMETIC_OPERATORS.contains(token) ? ARITHMETIC : 0);
@@ -169,7 +175,10 @@ final class XmlPathRewriter {
     return new Operand(first + " " + operator + " " + second, Kind.OTHER);
   }
 
-  /** Converts a text to a number, which the JDK would do again for each node of the other side. */
+  /**
+   * Wraps a string operand in {@code number()} if it is compared with a node set. The JDK would
+   * otherwise repeat the conversion for each node.
+   */
   private String convertOnce(Operand operand, Operand other) {
     boolean isShort = isLiteral(operand.text()) && operand.text().length() <= SHORT_LITERAL;
     if (operand.kind() != Kind.TEXT || other.kind() != Kind.NODES || isShort) {
@@ -205,7 +214,8 @@ final class XmlPathRewriter {
       union |= token.equals("|");
     }
     if (union) {
-      // The JDK takes a path or a call that follows a union for one more member of the union.
+      // Close the union with a predicate. Otherwise the JDK treats a following path or call as
+      // another member of the union.
       text.insert(signs, '(').append(")[true()]");
     }
     if (at == start + 2 && tokens.get(start).equals("@") && !tokens.get(at - 1).endsWith("*")) {
@@ -214,7 +224,10 @@ final class XmlPathRewriter {
     return new Operand(text.toString(), signs > 0 ? Kind.OTHER : kind);
   }
 
-  /** Where a step is expected, a star and the names of operators select nodes. */
+  /**
+   * Returns whether a token is an operator. Where a location step is expected, {@code *} and words
+   * such as {@code div} are node names instead.
+   */
   private static boolean isOperator(String token, boolean expectsStep) {
     return precedence(token) > 0
         && !(expectsStep && (token.equals("*") || Character.isLetter(token.charAt(0))));
@@ -251,7 +264,8 @@ final class XmlPathRewriter {
             : TEXT_FUNCTIONS.contains(name) ? Kind.TEXT : Kind.OTHER;
     copies += name.equals("concat") ? arguments.size() - 1 : 0;
     if (name.equals("id")) {
-      // Only a document type can declare IDs. The JDK would compare all words of the argument.
+      // id() never finds a node, because IDs need a document type declaration, which is rejected.
+      // Drop the argument, whose words the JDK would compare with each other.
       changed = true;
       searchesTexts = true;
       return new Operand("id('')", kind);

@@ -76,8 +76,8 @@ public final class ConstructorKernels {
   }
 
   /**
-   * Returns an array with as many elements as the argument says. The values of the elements do not
-   * matter.
+   * Returns an array whose length is the value of the argument. The elements are placeholders;
+   * callers use only their number.
    */
   public static Vector arrayOfLength(ColumnCall call) {
     VectorView counts = call.view(0);

@@ -140,8 +140,8 @@ public final class ElementKernels {
   }
 
   /**
-   * Returns a number of elements from a position on. Both are cut to the bounds of the array. The
-   * result is NULL if one of them is negative.
+   * Returns a part of an array, given by a start position and a length. The range is clipped to the
+   * bounds of the array. The result is NULL if the position or the length is negative.
    */
   public static Vector slice(ColumnCall call) {
     VectorView[] views = call.views();
@@ -253,8 +253,8 @@ public final class ElementKernels {
   }
 
   /**
-   * Joins texts with a separator. NULLs are left out, or are written as the third argument if there
-   * is one.
+   * Joins the strings of an array with a separator. NULLs are left out, or are written as the third
+   * argument if there is one.
    */
   public static Vector join(ColumnCall call) {
     VectorView[] views = call.views();
@@ -346,7 +346,7 @@ public final class ElementKernels {
     if (type instanceof DataType.CharType padded) {
       int blanks = padded.length();
       for (int i = 0; i < part.length; i++) {
-        blanks -= (part.at(i) & 0xC0) == 0x80 ? 0 : 1;
+        blanks -= (part.at(i) & 0xC0) == 0x80 ? 0 : 1; // Skips UTF-8 continuation bytes.
       }
       for (; blanks > 0; blanks--) {
         text.append((byte) ' ');

@@ -22,7 +22,9 @@ public final class EqualityKernels {
   }
 
   /**
-   * @param method the name of the kernel that the operator has for other values
+   * Compares two columns of nested values.
+   *
+   * @param method the name of the operator's scalar kernel: equal, notEqual or sameValue
    */
   public static Vector compare(String method, ColumnCall call) {
     VectorView left = call.view(0);

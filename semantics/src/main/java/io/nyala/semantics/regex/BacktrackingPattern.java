@@ -8,9 +8,10 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's expression, compiled for Java's matcher so that {@link GuardedText} can stop each match.
- * An expression runs as it was written, unless it could work for long on a text without reading it.
- * Then it runs with the checkpoints of {@link CheckpointWriter}. Not thread-safe.
+ * A user's regular expression, compiled for Java's backtracking matcher so that every match can be
+ * stopped. {@link GuardedText} stops a match when the matcher reads a character. If the matcher
+ * could run for a long time without reading one, {@link CheckpointWriter} adds checkpoints to the
+ * expression. Otherwise the expression runs unchanged. Not thread-safe.
  */
 final class BacktrackingPattern {
   /** Maximum length of an expression. Compilation cannot be interrupted. */
@@ -28,10 +29,16 @@ final class BacktrackingPattern {
    */
   private static final String EMPTY_PREFIX = "(?:)(?)";
 
-  /** Number of steps without a read that a match may take; they need a fraction of a second. */
+  /**
+   * Maximum number of steps that a match may take without reading a character. They take a fraction
+   * of a second.
+   */
   private static final double MAX_UNSEEN_STEPS = 5e7;
 
-  /** Even on a short text, this many positions can be tried between two checks of the guard. */
+  /**
+   * Number of start positions that the matcher may try between two checks of {@link GuardedText},
+   * even on a short text.
+   */
   private static final int MIN_POSITIONS = 256;
 
   /** With the flag {@code c}, Java sorts the combining marks of a letter in quadratic time. */
@@ -42,7 +49,9 @@ final class BacktrackingPattern {
   private final Pattern plain;
   private final boolean normalizes;
 
-  /** Length of the longest text that needs no checkpoints; negative if each text needs them. */
+  /**
+   * Length of the longest text that needs no checkpoints; negative if every text needs checkpoints.
+   */
   private final long maxPlainLength;
 
   private @Nullable Pattern withCheckpoints;

@@ -4,27 +4,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates how long a valid Java regular expression can work without reading a character, and
- * writes the expression again with checkpoints. {@link GuardedText} cannot see such work: counted
- * repetitions of empty groups, chains of alternatives that are all empty, or anchors that fail at
- * each position of a long text.
+ * writes the expression again with checkpoints. {@link GuardedText} counts only reads, so it cannot
+ * detect this work. Examples are counted repetitions of empty groups, chains of alternatives that
+ * are all empty, or anchors that fail at each position of a long text.
  *
- * <p>A checkpoint is a lookahead that always succeeds. A matcher with transparent bounds asks the
- * text for its length at each lookahead. There is a checkpoint at the start of each group and after
- * each choice, so the work between two checkpoints is linear in the length of the expression.
+ * <p>A checkpoint is a lookahead that always succeeds. A matcher with transparent bounds calls
+ * {@code length()} on the text at each lookahead, where the match can be stopped. There is a
+ * checkpoint at the start of each group and after each choice, so the work between two checkpoints
+ * is linear in the length of the expression.
  *
  * <p>The syntax follows OpenJDK's {@code java.util.regex.Pattern}, including the places where the
  * flag {@code x} skips blanks and comments.
  */
 final class CheckpointWriter {
-  /** The body never matches, so it does not change the matcher's state as {@code (?=)} does. */
+  /**
+   * A negative lookahead whose body never matches. Unlike {@code (?=)}, it does not change the
+   * matcher's state.
+   */
   private static final String CHECKPOINT = "(?!\\z0)";
 
   private static final int END = -1;
 
   /**
-   * The work of an expression that the guard cannot see.
+   * The work that an expression can do without reading a character.
    *
-   * @param steps an upper estimate of the steps that one position takes without a read
+   * @param steps an upper bound of the steps without a read, for one start position
    * @param normalizes whether the expression has the flag {@code c}, canonical equivalence
    */
   record Estimate(double steps, boolean normalizes) {}
@@ -49,7 +53,10 @@ final class CheckpointWriter {
           Math.max(length, other.length));
     }
 
-    /** A loop can finish one round and try another round without a read. */
+    /**
+     * Returns the bounds for a repetition of this part. The matcher can finish one iteration and
+     * try the next without reading a character.
+     */
     Part repeated(double least, double most) {
       double entries = most > 1 ? ways : 1;
       double rounds = optional ? least + 1 : 1;
@@ -107,7 +114,7 @@ final class CheckpointWriter {
       for (int j = i + 2; j < end; j++) {
         char c = expression.charAt(j);
         if (isDigit(c) && j == i + 2) {
-          result.append("\\x3"); // the digit must not continue an escape before the quotation
+          result.append("\\x3"); // Hex form, so the digit cannot extend a preceding escape.
         } else if (c < 0x80 && !Character.isLetterOrDigit(c)) {
           result.append('\\');
         }
@@ -168,7 +175,10 @@ final class CheckpointWriter {
     return c;
   }
 
-  /** Takes a character if it comes next. Otherwise the position stays before any comment. */
+  /**
+   * Consumes the next character if it is the expected one. Otherwise the position does not change,
+   * and no comment is skipped.
+   */
   private boolean accept(char expected) {
     int before = at;
     if (take() == expected) {
@@ -211,7 +221,7 @@ final class CheckpointWriter {
 
   private Part atom() {
     int start = at;
-    Part atom = Part.EMPTY; // Java takes a count without an atom for a repetition of nothing
+    Part atom = Part.EMPTY; // Java treats a count without an atom as repeating the empty string.
     if (peek() != '{') {
       atom =
           switch (take()) {
@@ -281,7 +291,7 @@ final class CheckpointWriter {
     } else if (accept('=') || accept('!')) {
       ahead = true;
     } else if (!accept('>') && flags() == ')') {
-      return Part.EMPTY; // the flags hold until the enclosing group ends
+      return Part.EMPTY; // The flags apply until the enclosing group ends.
     }
     checkpoint();
     depth++;
@@ -312,7 +322,10 @@ final class CheckpointWriter {
     return c;
   }
 
-  /** Reads a class after its opening bracket. A closing bracket that comes first is a member. */
+  /**
+   * Reads a character class after its opening bracket. A closing bracket in first position is a
+   * literal character.
+   */
   private Part characterClass() {
     at += charAt(at) == '^' ? 1 : 0;
     boolean first = true;
@@ -329,7 +342,10 @@ final class CheckpointWriter {
     return Part.CHARACTER;
   }
 
-  /** Reads the rest of a member of a class. A range may end with a bracket after a blank. */
+  /**
+   * Reads the rest of one member of a character class: a character, an escape or a range. With the
+   * flag {@code x}, a bracket that follows a blank can be the upper end of a range.
+   */
   private void member(int first) {
     boolean isSet = first == '\\' && "dDhHsSwWVpP".indexOf(charAt(at)) >= 0;
     if (first == '\\') {
@@ -390,7 +406,10 @@ final class CheckpointWriter {
     }
   }
 
-  /** A further digit belongs to a back reference if a group with that number has begun. */
+  /**
+   * Reads the remaining digits of a back reference. A digit is part of the reference only if a
+   * group with the resulting number has already been opened.
+   */
   private void backReference(int firstDigit) {
     int number = firstDigit;
     int end = at;

@@ -5,9 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.nyala.spi.session.CancellationToken;
 
 /**
- * A text that counts how often its characters are read. Regular expressions read the next character
- * at most steps, so a match can be stopped here. For the other steps, the checkpoints of {@link
- * CheckpointWriter} ask for the length, which is counted separately. Not thread-safe.
+ * A character sequence that stops a regular expression match when the query is cancelled or a step
+ * limit is exceeded. Most steps of a matcher read a character, so the checks run in {@link
+ * #charAt}. For steps that read nothing, the checkpoints of {@link CheckpointWriter} call {@link
+ * #length}, whose calls are counted separately. Not thread-safe.
  */
 final class GuardedText implements CharSequence {
   /**

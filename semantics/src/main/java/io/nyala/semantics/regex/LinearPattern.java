@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Java regular expression that is translated to RE2, whose matching never backtracks. Only
- * expressions with the same meaning in both can be translated. This excludes back references,
- * lookahead, lookbehind, possessive quantifiers, Unicode classes, and flags other than a leading
- * {@code (?i)}, {@code (?s)} or {@code (?i)(?s)}.
+ * expressions with the same meaning in Java and RE2 can be translated. This excludes back
+ * references, lookahead, lookbehind, possessive quantifiers, Unicode classes, and flags other than
+ * a leading {@code (?i)}, {@code (?s)} or {@code (?i)(?s)}.
  *
  * @param pattern finds the same matches as the Java expression, in texts for which {@link
  *     #matchesLikeJava} is true
@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param toLineEnd the expression contains a {@code $}, which in Java also matches before a line
  *     break at the end of the text
  * @param hasExactBounds matches have the same bounds as in Java. This is false if a repeated part
- *     can match the empty text, because the two end such repetitions differently.
- * @param hasExactGroups groups have the same bounds as in Java. RE2/J searches for them in the
- *     match and one further character, where it may see an end or a boundary that does not exist.
+ *     can match the empty text, because Java and RE2 end such repetitions differently.
+ * @param hasExactGroups groups have the same bounds as in Java. RE2/J locates groups by searching
+ *     only the match plus one character, so it may detect an end of text or a word boundary that
+ *     does not exist.
  */
 record LinearPattern(
     Pattern pattern,

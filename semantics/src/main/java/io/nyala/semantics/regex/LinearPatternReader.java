@@ -17,8 +17,9 @@ final class LinearPatternReader {
   private static final int MAX_SIZE = 1_000;
 
   /**
-   * Maximum length of the source. Members of classes and empty alternatives do not count for the
-   * size, but RE2 takes time to compile them.
+   * Maximum length of the source. This limit is needed in addition to {@link #MAX_SIZE}, which
+   * ignores members of character classes and empty alternatives although RE2 takes time to compile
+   * them.
    */
   private static final int MAX_LENGTH = 10_000;
 
@@ -71,7 +72,7 @@ final class LinearPatternReader {
     }
     alternatives();
     if (at < source.length()) {
-      throw new UntranslatableException("a parenthesis");
+      throw new UntranslatableException("an unmatched closing parenthesis");
     }
     return new LinearPattern(
         Pattern.compile(target.toString()), ascii, toLineEnd, spans, spans && groups);
@@ -123,7 +124,7 @@ final class LinearPatternReader {
       if (empty) {
         throw new UntranslatableException(
             // Java misses some matches of such repetitions.
-            "a number of times nothing");
+            "a counted repetition of a part that can be empty");
       }
       int least = count();
       int most = next(",") && source.charAt(at) != '}' ? count() : least + 1;
@@ -191,7 +192,7 @@ final class LinearPatternReader {
 
   private boolean end() {
     target.append("\\z");
-    // Otherwise RE2/J would take the end of the match for the end of the text.
+    // Otherwise RE2/J would mistake the end of the match for the end of the text.
     groups &= at == source.length() && !choice;
     return true;
   }
@@ -217,7 +218,8 @@ final class LinearPatternReader {
 
   private void literal(int character) throws UntranslatableException {
     if (Character.isSurrogate((char) character) || (anyCase && character > 0x7F)) {
-      throw new UntranslatableException("a character");
+      throw new UntranslatableException(
+          "a surrogate, or a non-ASCII character while case is ignored");
     }
     target.append("\\x{").append(Integer.toHexString(character)).append('}');
   }

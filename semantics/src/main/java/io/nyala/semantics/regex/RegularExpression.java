@@ -52,7 +52,7 @@ public final class RegularExpression {
     BacktrackingPattern current = pattern(pattern);
     String value = text.toString();
     CancellationToken cancellation = context.cancellation();
-    cancellation.check(); // also checked per value, because many short values take long together
+    cancellation.check(); // Checked per value, because many short matches add up.
     if (!firstAttemptExceededLimit) {
       long easy = FIRST_ATTEMPT_STEPS + FIRST_ATTEMPT_STEPS_PER_CHARACTER * value.length();
       try {

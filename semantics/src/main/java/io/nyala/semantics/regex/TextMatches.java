@@ -13,7 +13,9 @@ public interface TextMatches {
   /** Finds the next match. */
   boolean find();
 
-  /** Returns whether the expression matches the whole text, which is then the present match. */
+  /**
+   * Returns whether the expression matches the whole text, which then becomes the current match.
+   */
   boolean matches();
 
   int start();

@@ -6,7 +6,7 @@ package io.nyala.semantics.text;
 public final class CivilCalendar {
   public static final long SECONDS_PER_DAY = 86_400;
 
-  /** The days of 0001-01-01 and 9999-12-31, which are the bounds of DATE. */
+  /** The epoch days of 0001-01-01 and 9999-12-31, which are the bounds of DATE. */
   public static final long MIN_DAY = -719_162;
 
   public static final long MAX_DAY = 2_932_896;
@@ -17,8 +17,8 @@ public final class CivilCalendar {
   private CivilCalendar() {}
 
   /**
-   * Packs a date into year·512 + month·32 + day. Read the parts with {@code >> 9}, {@code >> 5 &
-   * 15} and {@code & 31}.
+   * Converts an epoch day to a date that is packed as year·512 + month·32 + day. Read the parts
+   * with {@code >> 9}, {@code >> 5 & 15} and {@code & 31}.
    */
   public static long pack(long epochDay) {
     long shifted = epochDay + DAYS_TO_EPOCH;

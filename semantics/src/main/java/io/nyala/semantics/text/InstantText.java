@@ -25,7 +25,7 @@ public final class InstantText {
   private static final DateTimeFormatter ZONE =
       new DateTimeFormatterBuilder().appendZoneId().toFormatter(Locale.ROOT);
 
-  /** Finds the place in an offset such as +2:00 where the leading zero is missing. */
+  /** Matches the position in an offset such as +2:00 where the leading zero is missing. */
   private static final Pattern SHORT_HOUR = Pattern.compile("(?<=[+-])(?=\\d:\\d\\d)");
 
   private static final int MAX_YEAR_DIGITS = 9;
@@ -75,7 +75,7 @@ public final class InstantText {
   /**
    * Parses an instant. The result is NULL if the text is not an instant.
    *
-   * @param local the zone of a text that does not name one; null if the text must name its zone
+   * @param local the zone to use if the text contains none; null if the text must contain a zone
    */
   public void read(ByteRange text, @Nullable ZoneId local, TimestampHolder result, NullFlag nulls) {
     cursor.open(text);
@@ -90,8 +90,8 @@ public final class InstantText {
   }
 
   /**
-   * Parses the local time in the zone that the text names. Returns false if the text does not name
-   * a zone.
+   * Parses a timestamp with a zone and returns its local time in that zone. Returns false if the
+   * text contains no zone.
    *
    * @param separator character between date and time
    */

@@ -36,9 +36,9 @@ public final class TextCursor {
 
   /**
    * Returns to the first character and removes the digits after the ninth decimal of a second.
-   * Follows the rule of {@code PrimitiveObjectInspectorUtils.trimNanoTimestamp}: it removes
-   * everything up to the second space; if there is none, up to a plus sign; otherwise up to the
-   * end.
+   * Follows the rule of {@code PrimitiveObjectInspectorUtils.trimNanoTimestamp}: the removed part
+   * ends at the second space, or else at a plus sign after the first space, or else at the end of
+   * the text.
    *
    * @return whether anything was removed
    */

@@ -5,7 +5,7 @@ import io.nyala.semantics.value.NullFlag;
 import io.nyala.semantics.value.TimestampHolder;
 
 /**
- * Parses texts as DATE and TIMESTAMP. Hive 4.0.1 has three rules, which differ in what may follow
+ * Parses strings as DATE and TIMESTAMP. Hive 4.0.1 has three rules, which differ in what may follow
  * the date:
  *
  * <ul>
@@ -77,7 +77,7 @@ public final class TimestampText {
       }
       cursor.reset();
       if (instantParser.readLocal(cursor, 'T', result)) {
-        return; // unlike Hive, which drops the time of day of a text with T and a zone
+        return; // Keeps the time of day, which Hive drops if the text has a T and a zone.
       }
       boolean cut = cursor.resetAndTrimToNanos();
       if (cut && readSpaceSeparated(result, 9) || readIso(result)) {

@@ -16,8 +16,8 @@ import java.time.zone.ZoneRules;
  */
 public final class ZoneClock {
   /**
-   * The last second for which Java's calendar computes offsets. The offset does not change outside
-   * this range.
+   * The last second for which Java's calendar computes offsets. Later instants use the offset of
+   * this second.
    */
   private static final long MAX_EPOCH_SECOND = LocalDateTime.MAX.toEpochSecond(ZoneOffset.MAX);
 
@@ -110,7 +110,7 @@ public final class ZoneClock {
   private void loadOffsetPeriod(long second) {
     Instant instant = Instant.ofEpochSecond(clampToCalendar(second));
     offsetSeconds = rules.getOffset(instant).getTotalSeconds();
-    // A change at exactly this instant counts as past.
+    // Add a nanosecond, so that a transition at exactly this instant is the previous one.
     ZoneOffsetTransition before = rules.previousTransition(instant.plusNanos(1));
     ZoneOffsetTransition after = rules.nextTransition(instant);
     offsetValidFrom = before == null ? Long.MIN_VALUE : before.toEpochSecond();

@@ -5,8 +5,8 @@ import io.nyala.spi.type.DataType.DecimalType;
 import java.math.BigDecimal;
 
 /**
- * Computes the types of decimal results by Hive's rules. They are those of SQL Server, with at
- * least 6 fraction digits.
+ * Computes the types of decimal results by Hive's rules. Hive follows SQL Server: if a result
+ * exceeds the maximum precision, its scale is reduced, but not below 6.
  */
 public final class DecimalTypes {
   private static final int MAX_PRECISION = DataType.MAX_DECIMAL_PRECISION;

@@ -23,7 +23,7 @@ public final class TypeCoercion {
    *   <li>numbers and strings as DOUBLE
    *   <li>dates and strings as the date type
    *   <li>DATE and TIMESTAMP as TIMESTAMP
-   *   <li>either of them and TIMESTAMP WITH LOCAL TIME ZONE as the latter
+   *   <li>DATE or TIMESTAMP and TIMESTAMP WITH LOCAL TIME ZONE as TIMESTAMP WITH LOCAL TIME ZONE
    *   <li>CHAR, VARCHAR and other string types as STRING
    * </ul>
    */
@@ -82,7 +82,7 @@ public final class TypeCoercion {
 
   /**
    * Returns the {@link #commonType} of the branches of CASE and similar forms. If another branch is
-   * a decimal, an integer constant counts as a decimal with only as many digits as the constant
+   * a decimal, an integer constant is treated as a decimal with only as many digits as the constant
    * has, so {@code coalesce(price, 0)} has the type of price.
    *
    * @param constants value of each branch, null if it is not constant
@@ -270,7 +270,10 @@ public final class TypeCoercion {
     };
   }
 
-  /** Compares nested types child by child. Fields of structs are matched by position. */
+  /**
+   * Returns whether each child type can be cast to the corresponding child type. Fields of structs
+   * are matched by position.
+   */
   private static boolean nestedCastable(DataType from, DataType to) {
     List<DataType> parts = from.children();
     List<DataType> targets = to.children();

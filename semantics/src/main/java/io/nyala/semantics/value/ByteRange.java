@@ -23,7 +23,7 @@ public final class ByteRange {
     this.literal = literal;
   }
 
-  /** Creates a range that never changes, over bytes that never change. */
+  /** Creates the range of a literal. Neither the range nor the bytes may be changed afterwards. */
   public static ByteRange ofLiteral(byte[] bytes) {
     ByteRange range = new ByteRange(true);
     range.set(bytes, 0, bytes.length);

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growing buffer to which kernels write texts and bytes. It is reused; the caller either resets
- * it for each value or stores the offset of each row.
+ * A growing buffer to which kernels write strings and binary values. It is reused; the caller
+ * either resets it for each value or stores the offset of each row.
  */
 public final class BytesBuilder {
   /**
-   * Maximum size in bytes of one builder. It is a share of the heap that is small enough for all
-   * threads, whatever expressions a query has.
+   * Maximum size in bytes of one builder. It is 1/64 of the heap, but between 32 and 256 MiB, so
+   * that the builders of all threads fit in memory for any expression.
    */
   public static final int LIMIT =
       (int) Math.max(32L << 20, Math.min(256L << 20, Runtime.getRuntime().maxMemory() >> 6));
@@ -26,7 +26,7 @@ public final class BytesBuilder {
   private static final int INITIAL_CAPACITY = 64;
 
   /**
-   * Builders that share {@link #GROUP_LIMIT}, because their texts are needed to compute the same
+   * Builders that share {@link #GROUP_LIMIT}, because their strings are needed to compute the same
    * value. Not thread-safe.
    */
   public static final class Group {
@@ -78,7 +78,10 @@ public final class BytesBuilder {
     group.builders.add(this);
   }
 
-  /** Creates the error for callers that track the total size themselves. */
+  /**
+   * Creates the error for exceeding {@link #GROUP_LIMIT}. Also used by callers that track the total
+   * size themselves.
+   */
   public static NyalaException groupTooLarge() {
     return new NyalaException(
         ErrorCode.BATCH_TOO_LARGE,
@@ -164,7 +167,7 @@ public final class BytesBuilder {
     if (bytes == 0) {
       return;
     }
-    // reserve has thrown unless the size fits into an int.
+    // reserve throws if the size exceeds LIMIT, so the cast to int below is safe.
     byte[] target = reserve((int) Math.min(bytes, Integer.MAX_VALUE));
     System.arraycopy(range.data, range.start, target, size, range.length);
     int end = size + (int) bytes;

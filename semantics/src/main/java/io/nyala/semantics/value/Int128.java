@@ -111,6 +111,7 @@ public final class Int128 {
     long carry = Long.compareUnsigned(sumLow, low) < 0 ? 1 : 0;
     low = sumLow;
     high = oldHigh + otherHigh + carry;
+    // The sum has overflowed if its sign differs from the signs of both operands.
     return ((oldHigh ^ high) & (otherHigh ^ high)) >= 0;
   }
 
@@ -125,6 +126,7 @@ public final class Int128 {
     long otherHigh = other.high;
     low -= other.low;
     high = oldHigh - otherHigh - borrow;
+    // Overflow: the operands have different signs, and the result lost the sign of the minuend.
     return ((oldHigh ^ otherHigh) & (oldHigh ^ high)) >= 0;
   }
 
@@ -211,7 +213,7 @@ public final class Int128 {
       long quotient = low / divisorLow;
       if (round) {
         long rest = Math.abs(low - quotient * divisorLow);
-        // |divisor| ≥ 1, so the comparison cannot overflow if it is written as a difference
+        // Tests 2·rest ≥ |divisor|, written as a difference so that it cannot overflow.
         if (divisorLow != Long.MIN_VALUE && rest >= Math.abs(divisorLow) - rest) {
           quotient += (low ^ divisorLow) < 0 ? -1 : 1;
         } else if (divisorLow == Long.MIN_VALUE && rest >= 1L << 62) {
@@ -264,7 +266,7 @@ public final class Int128 {
       low = quotient;
     }
     if (round) {
-      // equivalent to rest ≥ divisor − rest
+      // Rounds up if rest ≥ divisor − rest, that is, if the rest is at least half the divisor.
       long differenceLow = dl - restLow;
       long differenceHigh = dh - restHigh - (Long.compareUnsigned(dl, restLow) < 0 ? 1 : 0);
       if (Long.compareUnsigned(restHigh, differenceHigh) > 0
@@ -287,7 +289,7 @@ public final class Int128 {
   public void remainder(Int128 divisor, Int128 quotient) {
     quotient.set(this);
     quotient.divideTruncated(divisor.high, divisor.low);
-    // value − quotient·divisor: the product never exceeds the value
+    // Computes value − quotient·divisor. The product is at most the value, so it cannot overflow.
     quotient.multiply(divisor);
     subtract(quotient);
   }

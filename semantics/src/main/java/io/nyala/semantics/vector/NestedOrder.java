@@ -108,6 +108,7 @@ public final class NestedOrder {
       return Long.compare(p.values()[x], q.values()[y]);
     }
     if (a instanceof DoubleVector p && b instanceof DoubleVector q) {
+      // Adding 0.0 turns -0.0 into 0.0, so that both zeros are equal.
       return Double.compare(p.values()[x] + 0.0, q.values()[y] + 0.0);
     }
     if (a instanceof Decimal128Vector p && b instanceof Decimal128Vector q) {

@@ -9,14 +9,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the heap size of texts, arrays and maps. Other values are small and are not counted.
+ * Estimates the heap size of strings, arrays and maps. Other values are small and are not counted.
  */
 public final class ValueBytes {
   private ValueBytes() {}
 
   /**
-   * Returns the size of the values that belong to the rows of a vector. Data that the vector shares
-   * with others does not count, so that half of the rows have about half of the size.
+   * Returns the size of the values that the rows of a vector reference. The rest of a shared array
+   * and the entries of a dictionary are not counted, so the size is roughly proportional to the
+   * number of rows.
    */
   public static long ownedBytes(Vector vector) {
     if (vector instanceof FlatVector values) {

@@ -14,7 +14,7 @@ public interface MessageHandler {
    *
    * @param message heap buffer, which the handler may keep
    * @return the reply as a heap buffer, or null if there is none
-   * @throws Exception closes the connection
+   * @throws Exception to make the server close the connection
    */
   @Nullable ByteBuffer handle(Peer peer, ByteBuffer message) throws Exception;
 

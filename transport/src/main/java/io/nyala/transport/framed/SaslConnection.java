@@ -66,7 +66,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   @GuardedBy("lock")
   private boolean closed;
 
-  /** Used only by this connection's tasks, which run one after the other. */
+  /** The running handshake. Needs no lock, because this connection's tasks run one at a time. */
   private SaslAcceptor.@Nullable Handshake handshake;
 
   private String mechanism = "";
@@ -76,7 +76,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   private volatile boolean authenticated;
   private volatile long lastActivityNanos = System.nanoTime();
 
-  /** Used only on the event loop. */
+  /** The handshake timeout, and later the idle check. Used only on the event loop. */
   private @Nullable ScheduledFuture<?> timer;
 
   SaslConnection(
@@ -305,7 +305,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   }
 
   /**
-   * Ends the connection after an error. A client that has not authenticated is told the reason
+   * Closes the connection after an error. A client that has not authenticated receives the reason
    * first. The connection ends even if the error cannot be reported.
    */
   private void fail(Channel channel, String reason, Exception cause) {
@@ -391,8 +391,8 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   }
 
   /**
-   * Frees the security context and tells the handler that the connection has ended. Does so once,
-   * after the connection's last task.
+   * Frees the security context and notifies the handler that the connection has ended. Does so
+   * once, after the connection's last task.
    */
   private void release() {
     synchronized (lock) {

@@ -13,9 +13,10 @@ import java.time.Duration;
  * @param idleTimeout time without traffic and without a running request after which a connection is
  *     closed; zero for never
  * @param writeTimeout time to send one reply; a client that does not read in time is disconnected
- * @param maxConnections open connections; further ones are closed at once
- * @param workerThreads requests that run at the same time
- * @param handshakeThreads handshakes that are computed at the same time
+ * @param maxConnections maximum number of open connections; further connections are closed
+ *     immediately
+ * @param workerThreads maximum number of requests that run concurrently
+ * @param handshakeThreads maximum number of handshake steps that run concurrently
  */
 public record SaslFrameServerOptions(
     String host,

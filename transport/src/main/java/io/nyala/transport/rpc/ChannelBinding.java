@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Binds a Kerberos login to the connection on which it happens, to detect a man in the middle. Each
- * side sends its own binding, encrypted by Kerberos. The two are equal only if both sides are ends
- * of the same connection.
+ * side sends its own binding, encrypted by Kerberos. The two bindings are equal only if no third
+ * party terminates the connection in between.
  *
  * <p>With TLS, the binding is the SHA-256 of both certificates, the client's first. RFC 5929
  * (tls-server-end-point) uses only the server's certificate, which is not enough among daemons that
@@ -34,7 +34,7 @@ final class ChannelBinding {
    * complete.
    *
    * @param client whether this side opened the connection
-   * @throws SSLPeerUnverifiedException if a side has shown no certificate
+   * @throws SSLPeerUnverifiedException if either side presented no certificate
    */
   static ChannelBinding of(Channel channel, boolean client)
       throws GeneralSecurityException, SSLPeerUnverifiedException {

@@ -104,7 +104,7 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     switch (negotiation.status()) {
       case OK, COMPLETE -> submit(context, () -> step(context, negotiation));
       case START, BAD, ERROR ->
-          // the connection ends right after this frame, so handle it on this thread
+          // The server closes the connection next, so fail without changing threads.
           fail(
               context,
               new SaslException(new String(negotiation.payload(), StandardCharsets.UTF_8)));
@@ -192,8 +192,8 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   }
 
   /**
-   * Returns whether the failure is a refusal, which a new attempt would meet again. A network
-   * failure, by contrast, may be temporary.
+   * Returns whether the failure is a refusal, which a retry would not fix. A network failure, by
+   * contrast, may be temporary.
    */
   private static boolean isRefusal(ChannelHandlerContext context, Throwable error) {
     return error instanceof SaslException

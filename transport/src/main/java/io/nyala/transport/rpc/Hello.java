@@ -11,11 +11,11 @@ import java.security.SecureRandom;
  * The message that each side sends once, encrypted by GSSAPI: protocol version, purpose of the
  * connection, channel binding, and its half of the key material.
  *
- * @param random 32 bytes
+ * @param random 32 random bytes from which the record keys are derived
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Hello(RpcChannel channel, byte[] random) {
-  private static final int MAGIC = 0x4E_59_52_50;
+  private static final int MAGIC = 0x4E_59_52_50; // "NYRP" in ASCII
   private static final byte VERSION = 2;
   private static final byte CONTROL = 0;
   private static final byte DATA = 1;
@@ -43,8 +43,8 @@ record Hello(RpcChannel channel, byte[] random) {
   /**
    * Decrypts and checks the hello of the other side.
    *
-   * @param binding the connection as this side sees it
-   * @throws MalformedFrameException if the other side sees another connection
+   * @param binding the channel binding that this side has computed
+   * @throws MalformedFrameException if the message is invalid or its channel binding differs
    */
   static Hello unwrap(SaslSession session, ChannelBinding binding, byte[] wrapped)
       throws IOException {

@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The internal port of a daemon. Only principals that {@code allowed} accepts pass the handshake;
- * everything after it is encrypted. Each of the two kinds of channel has its own threads.
+ * The internal port of a daemon. Only allowed principals can complete the handshake, and all later
+ * traffic is encrypted. Each of the two kinds of channel has its own threads.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class NettyRpcServer implements AutoCloseable {

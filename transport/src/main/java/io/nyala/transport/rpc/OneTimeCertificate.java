@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A self-signed certificate with a new key for one connection. TLS needs a certificate for the
- * client, and the JDK has no public API to create one. It does not prove who the client is. It only
- * lets both ends check that they see the same certificate.
+ * client, and the JDK has no public API to create one. The certificate does not authenticate the
+ * client. It only lets both ends check that they see the same certificate.
  */
 final class OneTimeCertificate extends X509ExtendedKeyManager {
   private static final String ALIAS = "connection";

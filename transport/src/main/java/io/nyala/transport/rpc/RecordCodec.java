@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between frames and records, after a connection's handshake. Encrypts records itself,
- * unless the connection uses TLS, which then protects them alone.
+ * Converts between frames and records, after a connection's handshake. Encrypts each record, unless
+ * the connection is already encrypted by TLS.
  */
 final class RecordCodec extends ByteToMessageCodec<RpcFrame> {
   private static final int LENGTH_BYTES = 4;

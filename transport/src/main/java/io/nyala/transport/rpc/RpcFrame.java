@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The content of a record: a type byte, the number of the call, and the fields of the type.
+ * The content of a record: a type byte, the number of the call, and the fields of the type. The
+ * type byte is 1 for a request, 2 for a reply, 3 for a failure, 4 for a ping and 5 for a pong.
  * Integers are big-endian.
  */
 sealed interface RpcFrame {

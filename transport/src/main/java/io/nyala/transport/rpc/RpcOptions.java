@@ -26,7 +26,8 @@ public record RpcOptions(
 
   public RpcOptions {
     if (recordBytes < 4_096 || workerThreads < 1 || callsPerConnection < 1) {
-      throw new IllegalArgumentException("limits of the internal traffic are too small");
+      throw new IllegalArgumentException(
+          "recordBytes must be at least 4096, and workerThreads and callsPerConnection at least 1");
     }
     if (pingInterval.compareTo(deadAfter) >= 0) {
       throw new IllegalArgumentException("pingInterval must be shorter than deadAfter");
@@ -37,7 +38,10 @@ public record RpcOptions(
     return payload.remaining() <= recordBytes - RECORD_OVERHEAD_BYTES;
   }
 
-  /** Explains why a payload is refused. The cause is a very long row or statement. */
+  /**
+   * Returns the error message for a payload that exceeds the limit, which happens for very long
+   * rows or statements.
+   */
   String describeTooLarge(String what, ByteBuffer payload) {
     return what
         + " is too large: "

@@ -20,21 +20,22 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS between daemons, around the Kerberos handshake. Thread-safe.
+ * TLS for connections between daemons. The Kerberos handshake runs inside the TLS connection.
+ * Thread-safe.
  *
  * <p>Only TLS 1.3 is used. All daemons support it, and its signatures cover the whole negotiation
  * on both sides.
  *
- * <p>Kerberos proves who the other side is, and TLS protects the traffic that follows. Both must
+ * <p>Kerberos authenticates the other side, and TLS protects the traffic that follows. Both must
  * therefore end at the same two processes. To ensure this, the client creates a certificate for
- * this one connection. Then both sides tell each other, encrypted by Kerberos, which two
- * certificates they saw ({@link ChannelBinding}). A man in the middle may have a certificate that
- * clients trust, or even the server's own key if daemons share one key. It cannot have the client's
- * key.
+ * this one connection. Then both sides exchange a digest of the two certificates, encrypted by
+ * Kerberos ({@link ChannelBinding}). A man in the middle may have a certificate that clients trust,
+ * or even the server's own key if daemons share one key. The attacker cannot have the client's
+ * one-time key.
  *
- * <p>The client also checks that the server's certificate is trusted and names the host under which
- * the executor registered. Kerberos gives a stronger proof, but this check keeps other servers from
- * ever receiving a ticket. The trust store may therefore be that of the Java runtime.
+ * <p>The client also checks that the server's certificate is trusted and was issued for the host
+ * under which the executor registered. Kerberos gives a stronger proof, but this check keeps other
+ * servers from ever receiving a ticket. The trust store may therefore be that of the Java runtime.
  *
  * <p>Sessions are never resumed. A resumed session would carry the certificates of an earlier
  * connection, and connections are few and long-lived.
@@ -46,7 +47,7 @@ public final class RpcTls {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
   private static final String[] CIPHER_SUITES =
       Stream.of(ServerTls.cipherSuites())
-          .filter(suite -> !suite.contains("_WITH_")) // only names for TLS 1.2 contain WITH
+          .filter(suite -> !suite.contains("_WITH_")) // Only TLS 1.2 suites have WITH in the name.
           .toArray(String[]::new);
 
   private final Optional<ServerTls> identity;
@@ -77,9 +78,9 @@ public final class RpcTls {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           TlsKeys.LISTENERS.name()
-              + " names internal, so "
+              + " contains internal, so "
               + TlsKeys.KEY_STORE.name()
-              + " must name the key and certificate of the internal port.");
+              + " must be set to the key store with the key and certificate of the internal port.");
     }
     return Optional.of(new RpcTls(identity, loadTrustedCertificates(configuration)));
   }
@@ -118,7 +119,7 @@ public final class RpcTls {
   /**
    * Creates the client's TLS engine for a new connection.
    *
-   * @param host host that the server's certificate must name
+   * @param host host for which the server's certificate must be issued
    */
   SSLEngine createClientEngine(String host, int port) throws GeneralSecurityException {
     KeyManager[] keys = {new OneTimeCertificate()};

@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
 
 /**
  * Starts TLS on a new connection if its first byte belongs to a TLS handshake. Other connections
- * reach the Kerberos handshake in clear text, which refuses them with an explanation. A daemon that
- * is not configured for TLS thus learns which setting to change, which a failed TLS handshake could
- * not tell it.
+ * continue in clear text to the Kerberos handshake, which rejects them with a message. This message
+ * shows a daemon that is not configured for TLS which setting to change; a failed TLS handshake
+ * could not carry such a message.
  */
 final class TlsDetector extends ByteToMessageDecoder {
   private static final int TLS_HANDSHAKE = 22;

@@ -12,10 +12,10 @@
  * nonce is the record's number, so that a lost, repeated, reordered or changed record ends the
  * connection.
  *
- * <p>If {@code nyala.tls.listeners} names {@code internal}, the connection begins with TLS 1.3 and
- * the handshake runs within it. The hellos then also say which certificates each side saw. The
- * connection continues only if both sides saw the same ones. Its records are protected by TLS and
- * not encrypted a second time. See {@link io.nyala.transport.rpc.RpcTls}.
+ * <p>If {@code nyala.tls.listeners} contains {@code internal}, the connection begins with TLS 1.3
+ * and the handshake runs within it. Each hello then also carries a digest of both certificates. The
+ * connection continues only if the two digests are equal. Its records are protected by TLS and not
+ * encrypted a second time. See {@link io.nyala.transport.rpc.RpcTls}.
  */
 @NullMarked
 package io.nyala.transport.rpc;

@@ -113,7 +113,10 @@ public final class GssapiAcceptor implements SaslAcceptor {
     }
   }
 
-  /** Accepts the client as itself. Refuses impersonation, which SASL clients could request here. */
+  /**
+   * Authorizes a client only under its own authenticated name. SASL lets a client request another
+   * authorization id; such impersonation is refused.
+   */
   static void authorize(AuthorizeCallback asked) {
     boolean same = asked.getAuthenticationID().equals(asked.getAuthorizationID());
     asked.setAuthorized(same);

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In contrast to the Java runtime's own server, it works with pure-sasl 0.6.2, the library under
  * PyHive and impyla. That library chooses the strongest security layer. But PyHive and impyla then
- * swap wrapping and unwrapping, so that their first message fails. If clear messages are allowed,
- * for example behind TLS, this class answers such a choice with a second offer that contains only
- * {@code auth}, which they accept.
+ * swap wrapping and unwrapping, so that their first message fails. If unprotected messages are
+ * allowed, for example behind TLS, this class answers such a choice with a second offer that
+ * contains only {@code auth}, which they accept.
  */
 final class GssapiExchange implements SaslAcceptor.Handshake {
   private static final int MAX_MESSAGE_BYTES = 0xFF_FFFF;
@@ -90,8 +90,8 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
   }
 
   /**
-   * Offers security layers to the client: one byte with the layers, three with the length of the
-   * longest message.
+   * Creates the offer of security layers: one byte with a bit for each layer, then three bytes with
+   * the maximum message length.
    */
   private byte[] offer(Set<QualityOfProtection> layers) throws GSSException {
     int bits = 0;
@@ -205,7 +205,7 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
     try {
       context.dispose();
     } catch (GSSException e) {
-      // nothing is left to free
+      // Ignored: the context is no longer used.
     }
   }
 }

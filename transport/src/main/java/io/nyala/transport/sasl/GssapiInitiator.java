@@ -88,7 +88,7 @@ public final class GssapiInitiator {
       try {
         client.dispose();
       } catch (SaslException e) {
-        // nothing is left to free
+        // Ignored: the SASL client is no longer used.
       }
     }
   }

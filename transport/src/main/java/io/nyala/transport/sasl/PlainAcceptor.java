@@ -18,11 +18,11 @@ public final class PlainAcceptor implements SaslAcceptor {
 
   private final Passwords passwords;
 
-  /** Checks passwords. Thread-safe; may ask a directory. */
+  /** Checks passwords. Thread-safe; may query a directory service such as LDAP. */
   @FunctionalInterface
   public interface Passwords {
     /**
-     * Returns the user's name as the server knows it.
+     * Checks the password and returns the user name that the server uses for this login.
      *
      * @throws SaslException if the password is wrong, if the user does not exist, or if the
      *     password cannot be checked

@@ -24,7 +24,7 @@ public interface SaslAcceptor {
     /**
      * Processes the client's next token, see {@link #evaluate(byte[])}.
      *
-     * @param lastOfClient whether the client says that its side of the handshake is complete
+     * @param lastOfClient whether the client marked this token as its last one
      */
     default byte[] evaluate(byte[] response, boolean lastOfClient) throws SaslException {
       return evaluate(response);

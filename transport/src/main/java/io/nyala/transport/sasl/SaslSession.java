@@ -100,7 +100,7 @@ public abstract class SaslSession {
         try {
           context.dispose();
         } catch (GSSException e) {
-          // nothing is left to free
+          // Ignored: the context is no longer used.
         }
       }
     };
@@ -123,7 +123,7 @@ public abstract class SaslSession {
         try {
           server.dispose();
         } catch (SaslException e) {
-          // nothing is left to free
+          // Ignored: the SASL server is no longer used.
         }
       }
     };
@@ -146,7 +146,7 @@ public abstract class SaslSession {
         try {
           client.dispose();
         } catch (SaslException e) {
-          // nothing is left to free
+          // Ignored: the SASL client is no longer used.
         }
       }
     };

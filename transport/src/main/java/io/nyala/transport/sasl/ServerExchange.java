@@ -57,7 +57,7 @@ final class ServerExchange implements SaslAcceptor.Handshake {
     try {
       server.dispose();
     } catch (SaslException e) {
-      // nothing is left to free
+      // Ignored: the SASL server is no longer used.
     }
   }
 }

@@ -55,7 +55,7 @@ public final class ThreadPool {
           }
           ((HandoffQueue) pool.getQueue()).put(task);
           if (pool.getPoolSize() == 0 && pool.getQueue().remove(task)) {
-            pool.execute(task); // the last thread has just ended and did not see the task
+            pool.execute(task); // The last thread ended before the task was queued.
           }
         });
   }

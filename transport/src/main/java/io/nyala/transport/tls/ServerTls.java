@@ -48,7 +48,7 @@ public final class ServerTls {
   };
 
   /**
-   * @param context context for listeners that need nothing but the certificate
+   * @param context ready-made context for listeners that need no trust managers of their own
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Identity(KeyManager[] keys, SSLContext context) {}

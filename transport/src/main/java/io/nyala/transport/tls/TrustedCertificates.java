@@ -36,7 +36,7 @@ public final class TrustedCertificates {
   /**
    * Reads the trusted certificates.
    *
-   * @param key configuration key that names the file in error messages
+   * @param key configuration key of the file, for error messages
    * @param file PEM file, or PKCS12 file without password; empty for the certificates of the Java
    *     runtime
    * @throws NyalaException INVALID_CONFIGURATION if the file cannot be read or holds no certificate

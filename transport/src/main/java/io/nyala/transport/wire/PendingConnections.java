@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the connections of a port that have not authenticated yet, and limits their number, in
- * total and for each address. Above a limit, it closes the oldest of them. Clients that connect and
- * then send nothing, or send slowly, thus cannot keep others from authenticating. Thread-safe.
+ * total and for each address. Above a limit, it closes the oldest unauthenticated connection.
+ * Clients that connect and then send nothing, or send slowly, thus cannot keep others from
+ * authenticating. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class PendingConnections {

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("JavaUtilDate") // SimpleDateFormat requires java.util.Date.
 public final class DateFormat {
-  /** Most bytes of a pattern. The JDK's formatters cannot be interrupted. */
+  /**
+   * Maximum length of a pattern in bytes. It is limited because the JDK's formatters cannot be
+   * interrupted.
+   */
   private static final int MAX_PATTERN = 1000;
 
   /** The style that applies unless the session sets another. */
@@ -95,7 +98,7 @@ public final class DateFormat {
                 .withZone(zone);
       }
     } catch (IllegalArgumentException e) {
-      // The pattern is invalid. Each caller decides what that means.
+      // The pattern is invalid. Both formatters stay null, which the callers check.
     }
   }
 

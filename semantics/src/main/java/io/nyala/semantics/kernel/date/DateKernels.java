@@ -85,7 +85,10 @@ public final class DateKernels {
     return CivilCalendar.secondOfDay(value.seconds) % 60;
   }
 
-  /** Returns the days of an interval. All parts of an interval have its sign. */
+  /**
+   * Returns the days of an interval. The days, hours, minutes and seconds of a negative interval
+   * are all negative.
+   */
   public static long dayOfInterval(TimestampHolder value) {
     return wholeSeconds(value) / CivilCalendar.SECONDS_PER_DAY;
   }
@@ -209,8 +212,8 @@ public final class DateKernels {
   }
 
   /**
-   * Returns the first date after {@code date} that falls on the given weekday. The weekday is named
-   * by the first 2 or 3 letters or by all letters of its English name.
+   * Returns the first date after {@code date} that falls on the given weekday. The weekday is given
+   * as its English name, or as the first 2 or 3 letters of that name.
    */
   public static void nextDay(long date, ByteRange name, BytesBuilder result, NullFlag nulls) {
     int day = parseWeekday(name);
@@ -337,7 +340,7 @@ public final class DateKernels {
     return clock.setZone(context.zone()).toInstant(timestamp.seconds);
   }
 
-  /** Ignores the format, which only applies to texts. */
+  /** Returns the seconds since 1970. The format applies only to string arguments and is ignored. */
   public static long unixTimestamp(
       TimestampHolder timestamp, ByteRange format, EvaluationContext context, ZoneClock clock) {
     return unixTimestamp(timestamp, context, clock);

@@ -105,8 +105,8 @@ public final class DateRoundingKernels {
     private final GregorianCalendar calendar = new GregorianCalendar(UTC, Locale.ROOT);
 
     /**
-     * Takes the year, month and day that the hybrid calendar gives an epoch day, and returns the
-     * epoch day of this date in the proleptic Gregorian calendar.
+     * Converts an epoch day to year, month and day in the hybrid calendar. Returns the epoch day
+     * that has the same year, month and day in the proleptic Gregorian calendar.
      */
     long sameDateInGregorian(long epochDay) {
       calendar.setTimeInMillis(epochDay * CivilCalendar.SECONDS_PER_DAY * 1_000);

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** The elements of a {@link SqlDatePattern}, each with the words that denote it. */
+/** The elements of a {@link SqlDatePattern}, each with its keywords, such as YYYY or HH24. */
 enum SqlDateField {
   YEAR("Year", "YYYY|YYY|YY|Y"),
   ROUNDED_YEAR("Year", "RRRR|RR"),
@@ -46,12 +46,12 @@ enum SqlDateField {
           .toList();
 
   /**
-   * Hive's name of the part of the date or time that the element denotes. Elements with the same
-   * name exclude each other.
+   * Hive's name of the part of the date or time that the element denotes. A pattern for parsing may
+   * contain only one element with each name.
    */
   final String partName;
 
-  /** The words that denote the element, separated by vertical bars. */
+  /** The keywords of the element, separated by vertical bars. */
   private final String keywords;
 
   SqlDateField(String partName, String keywords) {
@@ -59,9 +59,9 @@ enum SqlDateField {
     this.keywords = keywords;
   }
 
-  /** A word that denotes an element. */
+  /** A keyword of a pattern, with the element that it represents. */
   record Keyword(SqlDateField field, String text) {
-    /** Returns the longest word that begins at the given position; null if there is none. */
+    /** Returns the longest keyword that begins at the given position; null if there is none. */
     static @org.jspecify.annotations.Nullable Keyword keywordAt(String pattern, int position) {
       for (Keyword word : WORDS) {
         if (pattern.regionMatches(true, position, word.text, 0, word.text.length())) {
@@ -85,7 +85,10 @@ enum SqlDateField {
     }
   }
 
-  /** Returns whether the element denotes a part of the date or time. A zone does not. */
+  /**
+   * Returns whether the element denotes a part of the date or time. Returns false for the time zone
+   * elements.
+   */
   boolean hasValue() {
     return !partName.isEmpty() && this != ZONE_HOUR && this != ZONE_MINUTE;
   }

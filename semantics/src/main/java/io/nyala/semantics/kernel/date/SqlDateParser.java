@@ -27,7 +27,7 @@ final class SqlDateParser {
   private int position;
 
   /**
-   * @param currentYear completes years of fewer than four digits
+   * @param currentYear supplies the leading digits of years that have fewer than four digits
    */
   SqlDateParser(String text, int currentYear) {
     this.text = text;
@@ -184,7 +184,10 @@ final class SqlDateParser {
         : LocalDate.of(year, value(SqlDateField.MONTH, 0), value(SqlDateField.DAY, 0));
   }
 
-  /** Parses the time of day. As in Hive, zones are checked but have no effect. */
+  /**
+   * Builds the time of day from the parsed fields. As in Hive, zones are checked but have no
+   * effect.
+   */
   private LocalTime time() {
     if (value(SqlDateField.ZONE_HOUR, 0) > MAX_ZONE_HOUR
         || value(SqlDateField.ZONE_MINUTE, 0) > 59) {
