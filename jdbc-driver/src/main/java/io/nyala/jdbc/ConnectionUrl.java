@@ -218,8 +218,8 @@ final class ConnectionUrl implements ConnectionOptions {
   @Override
   public int connectTimeoutMillis() throws SQLException {
     int login = DriverManager.getLoginTimeout();
-    boolean given = properties.containsKey(DriverProperty.CONNECT_TIMEOUT);
-    return (login > 0 && !given ? login : nonNegativeInt(DriverProperty.CONNECT_TIMEOUT)) * 1000;
+    boolean isSet = properties.containsKey(DriverProperty.CONNECT_TIMEOUT);
+    return (login > 0 && !isSet ? login : nonNegativeInt(DriverProperty.CONNECT_TIMEOUT)) * 1000;
   }
 
   String get(DriverProperty property) {

@@ -236,85 +236,86 @@ final class Conversions {
     }
   }
 
-  static Object toClass(ColumnData data, int row, JdbcType type, Class<?> wanted)
+  static Object toClass(ColumnData data, int row, JdbcType type, Class<?> targetClass)
       throws SQLException {
-    if (wanted == String.class) {
+    if (targetClass == String.class) {
       return toText(data, row, type);
-    } else if (wanted == Integer.class) {
+    } else if (targetClass == Integer.class) {
       return (int) toLong(data, row, Integer.MIN_VALUE, Integer.MAX_VALUE);
-    } else if (wanted == Long.class) {
+    } else if (targetClass == Long.class) {
       return toLong(data, row, Long.MIN_VALUE, Long.MAX_VALUE);
-    } else if (wanted == Short.class) {
+    } else if (targetClass == Short.class) {
       return (short) toLong(data, row, Short.MIN_VALUE, Short.MAX_VALUE);
-    } else if (wanted == Byte.class) {
+    } else if (targetClass == Byte.class) {
       return (byte) toLong(data, row, Byte.MIN_VALUE, Byte.MAX_VALUE);
-    } else if (wanted == Double.class) {
+    } else if (targetClass == Double.class) {
       return toDouble(data, row);
-    } else if (wanted == Float.class) {
+    } else if (targetClass == Float.class) {
       return (float) toDouble(data, row);
-    } else if (wanted == Boolean.class) {
+    } else if (targetClass == Boolean.class) {
       return toBoolean(data, row);
-    } else if (wanted == BigDecimal.class) {
+    } else if (targetClass == BigDecimal.class) {
       return toDecimal(data, row);
-    } else if (wanted == java.math.BigInteger.class) {
+    } else if (targetClass == java.math.BigInteger.class) {
       return toDecimal(data, row).toBigInteger();
-    } else if (wanted == byte[].class) {
+    } else if (targetClass == byte[].class) {
       return toBytes(data, row);
     }
-    return isNestedClass(wanted)
-        ? toNestedClass(data.text(row), type, wanted)
-        : toTimeClass(data, row, type, wanted);
+    return isNestedClass(targetClass)
+        ? toNestedClass(data.text(row), type, targetClass)
+        : toTimeClass(data, row, type, targetClass);
   }
 
-  private static boolean isNestedClass(Class<?> wanted) {
-    return wanted == java.sql.Array.class
-        || wanted == java.sql.Struct.class
-        || wanted == List.class
-        || wanted == Map.class;
+  private static boolean isNestedClass(Class<?> targetClass) {
+    return targetClass == java.sql.Array.class
+        || targetClass == java.sql.Struct.class
+        || targetClass == List.class
+        || targetClass == Map.class;
   }
 
   /**
    * Converts a nested value: an ARRAY to Array or List, a STRUCT to Struct or Map, a MAP to Map.
    */
-  private static Object toNestedClass(String text, JdbcType type, Class<?> wanted)
+  private static Object toNestedClass(String text, JdbcType type, Class<?> targetClass)
       throws SQLException {
-    if (type == JdbcType.ARRAY && (wanted == java.sql.Array.class || wanted == List.class)) {
+    if (type == JdbcType.ARRAY
+        && (targetClass == java.sql.Array.class || targetClass == List.class)) {
       List<?> elements = (List<?>) NestedValue.read(text);
-      return wanted == List.class ? elements : new NyalaArray(elements, text);
+      return targetClass == List.class ? elements : new NyalaArray(elements, text);
     }
-    if (type == JdbcType.STRUCT && wanted == java.sql.Struct.class) {
+    if (type == JdbcType.STRUCT && targetClass == java.sql.Struct.class) {
       return new NyalaStruct((Map<?, ?>) NestedValue.read(text), text);
     }
-    if ((type == JdbcType.STRUCT || type == JdbcType.MAP) && wanted == Map.class) {
+    if ((type == JdbcType.STRUCT || type == JdbcType.MAP) && targetClass == Map.class) {
       return NestedValue.read(text);
     }
-    throw NotSupported.feature("Conversion of " + type.typeName() + " to " + wanted.getName());
+    throw NotSupported.feature("Conversion of " + type.typeName() + " to " + targetClass.getName());
   }
 
-  private static Object toTimeClass(ColumnData data, int row, JdbcType type, Class<?> wanted)
+  private static Object toTimeClass(ColumnData data, int row, JdbcType type, Class<?> targetClass)
       throws SQLException {
-    if (wanted == Date.class) {
+    if (targetClass == Date.class) {
       return toDate(data, row, null);
-    } else if (wanted == Timestamp.class) {
+    } else if (targetClass == Timestamp.class) {
       return toTimestamp(data, row, null);
-    } else if (wanted == Time.class) {
+    } else if (targetClass == Time.class) {
       return toTime(data, row);
-    } else if (wanted == LocalDate.class) {
+    } else if (targetClass == LocalDate.class) {
       return toLocalDate(data, row);
-    } else if (wanted == LocalDateTime.class) {
+    } else if (targetClass == LocalDateTime.class) {
       return toLocalDateTime(data, row);
-    } else if (wanted == LocalTime.class) {
+    } else if (targetClass == LocalTime.class) {
       return toLocalDateTime(data, row).toLocalTime();
-    } else if (wanted == ZonedDateTime.class) {
+    } else if (targetClass == ZonedDateTime.class) {
       return toZonedDateTime(data, row);
-    } else if (wanted == OffsetDateTime.class) {
+    } else if (targetClass == OffsetDateTime.class) {
       return toZonedDateTime(data, row).toOffsetDateTime();
-    } else if (wanted == Instant.class) {
+    } else if (targetClass == Instant.class) {
       return toZonedDateTime(data, row).toInstant();
-    } else if (wanted == Object.class) {
+    } else if (targetClass == Object.class) {
       return toObject(data, row, type);
     }
-    throw NotSupported.feature("Conversion of " + type.typeName() + " to " + wanted.getName());
+    throw NotSupported.feature("Conversion of " + type.typeName() + " to " + targetClass.getName());
   }
 
   private static SQLException outOfRange(String value) {

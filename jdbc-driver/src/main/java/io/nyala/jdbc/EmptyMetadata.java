@@ -62,12 +62,12 @@ final class EmptyMetadata {
     for (String column : layout.split(",")) {
       int colon = column.indexOf(':');
       String name = colon < 0 ? column : column.substring(0, colon);
-      columns.add(new ColumnInfo(name, type(column.substring(name.length())), 0, 0));
+      columns.add(new ColumnInfo(name, typeOfSuffix(column.substring(name.length())), 0, 0));
     }
     return new NyalaResultSet(null, RowSource.of(columns, new FetchedPage(0, List.of())), 1, 0);
   }
 
-  private static JdbcType type(String suffix) {
+  private static JdbcType typeOfSuffix(String suffix) {
     switch (suffix) {
       case ":i":
         return JdbcType.INT;

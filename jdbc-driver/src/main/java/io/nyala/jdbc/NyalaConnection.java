@@ -178,9 +178,9 @@ final class NyalaConnection extends UnsupportedConnection {
 
   /** Accepts only true. Autocommit is always on, so false throws an exception. */
   @Override
-  public void setAutoCommit(boolean on) throws SQLException {
+  public void setAutoCommit(boolean enabled) throws SQLException {
     requireOpen();
-    if (!on) {
+    if (!enabled) {
       throw NotSupported.feature("Turning autocommit off");
     }
     autoCommit = true;
@@ -206,9 +206,9 @@ final class NyalaConnection extends UnsupportedConnection {
 
   /** Stores the value as a hint only. Policies determine what may be written. */
   @Override
-  public void setReadOnly(boolean on) throws SQLException {
+  public void setReadOnly(boolean enabled) throws SQLException {
     requireOpen();
-    readOnly = on;
+    readOnly = enabled;
   }
 
   @Override
@@ -328,12 +328,12 @@ final class NyalaConnection extends UnsupportedConnection {
   }
 
   @Override
-  public <T> T unwrap(Class<T> wanted) throws SQLException {
-    return Unwrapping.unwrap(this, wanted);
+  public <T> T unwrap(Class<T> targetClass) throws SQLException {
+    return Unwrapping.unwrap(this, targetClass);
   }
 
   @Override
-  public boolean isWrapperFor(Class<?> wanted) {
-    return wanted.isInstance(this);
+  public boolean isWrapperFor(Class<?> targetClass) {
+    return targetClass.isInstance(this);
   }
 }

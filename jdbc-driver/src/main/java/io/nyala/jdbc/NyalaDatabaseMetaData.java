@@ -326,12 +326,12 @@ final class NyalaDatabaseMetaData extends DatabaseCapabilities {
   }
 
   @Override
-  public <T> T unwrap(Class<T> wanted) throws SQLException {
-    return Unwrapping.unwrap(this, wanted);
+  public <T> T unwrap(Class<T> targetClass) throws SQLException {
+    return Unwrapping.unwrap(this, targetClass);
   }
 
   @Override
-  public boolean isWrapperFor(Class<?> wanted) {
-    return wanted.isInstance(this);
+  public boolean isWrapperFor(Class<?> targetClass) {
+    return targetClass.isInstance(this);
   }
 }

@@ -278,11 +278,11 @@ final class NyalaResultSet extends LabelledResultSet {
   }
 
   @Override
-  public <T> T getObject(int index, Class<T> wanted) throws SQLException {
+  public <T> T getObject(int index, Class<T> targetClass) throws SQLException {
     ColumnData data = data(index);
     return data == null
         ? null
-        : wanted.cast(Conversions.toClass(data, rowInPage, type(index), wanted));
+        : targetClass.cast(Conversions.toClass(data, rowInPage, type(index), targetClass));
   }
 
   @Override
@@ -377,12 +377,12 @@ final class NyalaResultSet extends LabelledResultSet {
   public void clearWarnings() {}
 
   @Override
-  public <T> T unwrap(Class<T> wanted) throws SQLException {
-    return Unwrapping.unwrap(this, wanted);
+  public <T> T unwrap(Class<T> targetClass) throws SQLException {
+    return Unwrapping.unwrap(this, targetClass);
   }
 
   @Override
-  public boolean isWrapperFor(Class<?> wanted) {
-    return wanted.isInstance(this);
+  public boolean isWrapperFor(Class<?> targetClass) {
+    return targetClass.isInstance(this);
   }
 }

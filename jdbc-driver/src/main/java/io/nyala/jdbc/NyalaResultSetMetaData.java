@@ -67,8 +67,10 @@ final class NyalaResultSetMetaData implements ResultSetMetaData {
     int precision = column.precision();
     // A decimal needs 2 more characters for its sign and point. Other numbers get 9, which also
     // covers an exponent.
-    int more = column.type() == JdbcType.DECIMAL ? 2 : column.type().isNumeric() ? 9 : 0;
-    return precision > Integer.MAX_VALUE - more ? Integer.MAX_VALUE : precision + more;
+    int extraCharacters = column.type() == JdbcType.DECIMAL ? 2 : column.type().isNumeric() ? 9 : 0;
+    return precision > Integer.MAX_VALUE - extraCharacters
+        ? Integer.MAX_VALUE
+        : precision + extraCharacters;
   }
 
   @Override
@@ -144,12 +146,12 @@ final class NyalaResultSetMetaData implements ResultSetMetaData {
   }
 
   @Override
-  public <T> T unwrap(Class<T> wanted) throws SQLException {
-    return Unwrapping.unwrap(this, wanted);
+  public <T> T unwrap(Class<T> targetClass) throws SQLException {
+    return Unwrapping.unwrap(this, targetClass);
   }
 
   @Override
-  public boolean isWrapperFor(Class<?> wanted) {
-    return wanted.isInstance(this);
+  public boolean isWrapperFor(Class<?> targetClass) {
+    return targetClass.isInstance(this);
   }
 }

@@ -75,7 +75,7 @@ class NyalaStatement extends UnsupportedStatement {
     executionId = start;
     ServerSession session = connection.session();
     ServerSession.Operation operation = null;
-    boolean kept = false;
+    boolean skipClose = false;
     try {
       StartedStatement started =
           session.execute(sql, queryTimeoutSeconds, log == null ? firstPageSize() : 0, start);
@@ -84,20 +84,20 @@ class NyalaStatement extends UnsupportedStatement {
       if (log != null) {
         log.begin(operation);
       }
-      kept = started.isComplete();
+      skipClose = started.isComplete();
       ServerSession.Status status =
           started.status() == null ? awaitCompletion(session, operation) : started.status();
       if (status.hasResultSet()) {
         RowSource rows = RowSource.of(session, started, this::releaseOperation);
         result = new NyalaResultSet(this, rows, fetchSize, maxRows);
-        kept = true;
+        skipClose = true;
         return true;
       }
       updateCount = Math.max(0, status.updateCount());
       return false;
     } finally {
       executionId = null;
-      if (operation != null && !kept) {
+      if (operation != null && !skipClose) {
         releaseOperation();
         closeQuietly(session, operation);
       }
@@ -303,9 +303,9 @@ class NyalaStatement extends UnsupportedStatement {
             e.getMessage(), e.getSQLState(), e.getErrorCode(), counts, e);
       }
       long rows = getLargeUpdateCount();
-      int together = part.commands().size();
+      int commandCount = part.commands().size();
       for (int command : part.commands()) {
-        counts[command] = together == 1 ? rows : rows == together ? 1 : SUCCESS_NO_INFO;
+        counts[command] = commandCount == 1 ? rows : rows == commandCount ? 1 : SUCCESS_NO_INFO;
       }
     }
     return counts;
@@ -361,8 +361,8 @@ class NyalaStatement extends UnsupportedStatement {
   }
 
   /** Called by the result set when it is closed. */
-  void resultClosed(NyalaResultSet which) throws SQLException {
-    if (which == result && closeOnCompletion) {
+  void resultClosed(NyalaResultSet resultSet) throws SQLException {
+    if (resultSet == result && closeOnCompletion) {
       close();
     }
   }
@@ -537,19 +537,19 @@ class NyalaStatement extends UnsupportedStatement {
    * log of each operation is kept until the next operation starts.
    */
   @Override
-  public <T> T unwrap(Class<T> wanted) throws SQLException {
-    if (wanted == QueryLog.class) {
+  public <T> T unwrap(Class<T> targetClass) throws SQLException {
+    if (targetClass == QueryLog.class) {
       requireOpen();
       if (log == null) {
         log = new StatementLog(connection.session());
       }
-      return wanted.cast(log);
+      return targetClass.cast(log);
     }
-    return Unwrapping.unwrap(this, wanted);
+    return Unwrapping.unwrap(this, targetClass);
   }
 
   @Override
-  public boolean isWrapperFor(Class<?> wanted) {
-    return wanted == QueryLog.class || wanted.isInstance(this);
+  public boolean isWrapperFor(Class<?> targetClass) {
+    return targetClass == QueryLog.class || targetClass.isInstance(this);
   }
 }

@@ -15,12 +15,12 @@ import java.sql.Struct;
 /** The methods of JDBC connections that this driver does not support. They throw an exception. */
 abstract class UnsupportedConnection implements Connection {
   @Override
-  public CallableStatement prepareCall(String a0) throws SQLException {
+  public CallableStatement prepareCall(String sql) throws SQLException {
     throw NotSupported.method("prepareCall");
   }
 
   @Override
-  public CallableStatement prepareCall(String a0, int a1, int a2) throws SQLException {
+  public CallableStatement prepareCall(String sql, int type, int concurrency) throws SQLException {
     throw NotSupported.method("prepareCall");
   }
 
@@ -30,32 +30,33 @@ abstract class UnsupportedConnection implements Connection {
   }
 
   @Override
-  public Savepoint setSavepoint(String a0) throws SQLException {
+  public Savepoint setSavepoint(String name) throws SQLException {
     throw NotSupported.method("setSavepoint");
   }
 
   @Override
-  public void rollback(Savepoint a0) throws SQLException {
+  public void rollback(Savepoint savepoint) throws SQLException {
     throw NotSupported.method("rollback");
   }
 
   @Override
-  public void releaseSavepoint(Savepoint a0) throws SQLException {
+  public void releaseSavepoint(Savepoint savepoint) throws SQLException {
     throw NotSupported.method("releaseSavepoint");
   }
 
   @Override
-  public CallableStatement prepareCall(String a0, int a1, int a2, int a3) throws SQLException {
+  public CallableStatement prepareCall(String sql, int type, int concurrency, int holdability)
+      throws SQLException {
     throw NotSupported.method("prepareCall");
   }
 
   @Override
-  public PreparedStatement prepareStatement(String a0, int[] a1) throws SQLException {
+  public PreparedStatement prepareStatement(String sql, int[] columnIndexes) throws SQLException {
     throw NotSupported.method("prepareStatement");
   }
 
   @Override
-  public PreparedStatement prepareStatement(String a0, String[] a1) throws SQLException {
+  public PreparedStatement prepareStatement(String sql, String[] columnNames) throws SQLException {
     throw NotSupported.method("prepareStatement");
   }
 
@@ -80,12 +81,12 @@ abstract class UnsupportedConnection implements Connection {
   }
 
   @Override
-  public Array createArrayOf(String a0, Object[] a1) throws SQLException {
+  public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
     throw NotSupported.method("createArrayOf");
   }
 
   @Override
-  public Struct createStruct(String a0, Object[] a1) throws SQLException {
+  public Struct createStruct(String typeName, Object[] attributes) throws SQLException {
     throw NotSupported.method("createStruct");
   }
 }

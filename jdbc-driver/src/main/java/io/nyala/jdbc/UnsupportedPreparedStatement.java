@@ -25,138 +25,145 @@ abstract class UnsupportedPreparedStatement extends NyalaStatement implements Pr
   }
 
   @Override
-  public void setAsciiStream(int a0, InputStream a1, int a2) throws SQLException {
+  public void setAsciiStream(int parameterIndex, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("setAsciiStream");
   }
 
   @Override
   @Deprecated
-  public void setUnicodeStream(int a0, InputStream a1, int a2) throws SQLException {
+  public void setUnicodeStream(int parameterIndex, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("setUnicodeStream");
   }
 
   @Override
-  public void setBinaryStream(int a0, InputStream a1, int a2) throws SQLException {
+  public void setBinaryStream(int parameterIndex, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("setBinaryStream");
   }
 
   @Override
-  public void setCharacterStream(int a0, Reader a1, int a2) throws SQLException {
+  public void setCharacterStream(int parameterIndex, Reader value, int length) throws SQLException {
     throw NotSupported.method("setCharacterStream");
   }
 
   @Override
-  public void setRef(int a0, Ref a1) throws SQLException {
+  public void setRef(int parameterIndex, Ref value) throws SQLException {
     throw NotSupported.method("setRef");
   }
 
   @Override
-  public void setBlob(int a0, Blob a1) throws SQLException {
+  public void setBlob(int parameterIndex, Blob value) throws SQLException {
     throw NotSupported.method("setBlob");
   }
 
   @Override
-  public void setClob(int a0, Clob a1) throws SQLException {
+  public void setClob(int parameterIndex, Clob value) throws SQLException {
     throw NotSupported.method("setClob");
   }
 
   @Override
-  public void setArray(int a0, Array a1) throws SQLException {
+  public void setArray(int parameterIndex, Array value) throws SQLException {
     throw NotSupported.method("setArray");
   }
 
   @Override
-  public void setTime(int a0, Time a1, Calendar a2) throws SQLException {
+  public void setTime(int parameterIndex, Time value, Calendar calendar) throws SQLException {
     throw NotSupported.method("setTime");
   }
 
   @Override
-  public void setURL(int a0, URL a1) throws SQLException {
+  public void setURL(int parameterIndex, URL value) throws SQLException {
     throw NotSupported.method("setURL");
   }
 
   @Override
-  public void setRowId(int a0, RowId a1) throws SQLException {
+  public void setRowId(int parameterIndex, RowId value) throws SQLException {
     throw NotSupported.method("setRowId");
   }
 
   @Override
-  public void setNCharacterStream(int a0, Reader a1, long a2) throws SQLException {
+  public void setNCharacterStream(int parameterIndex, Reader value, long length)
+      throws SQLException {
     throw NotSupported.method("setNCharacterStream");
   }
 
   @Override
-  public void setNClob(int a0, NClob a1) throws SQLException {
+  public void setNClob(int parameterIndex, NClob value) throws SQLException {
     throw NotSupported.method("setNClob");
   }
 
   @Override
-  public void setClob(int a0, Reader a1, long a2) throws SQLException {
+  public void setClob(int parameterIndex, Reader value, long length) throws SQLException {
     throw NotSupported.method("setClob");
   }
 
   @Override
-  public void setBlob(int a0, InputStream a1, long a2) throws SQLException {
+  public void setBlob(int parameterIndex, InputStream value, long length) throws SQLException {
     throw NotSupported.method("setBlob");
   }
 
   @Override
-  public void setNClob(int a0, Reader a1, long a2) throws SQLException {
+  public void setNClob(int parameterIndex, Reader value, long length) throws SQLException {
     throw NotSupported.method("setNClob");
   }
 
   @Override
-  public void setSQLXML(int a0, SQLXML a1) throws SQLException {
+  public void setSQLXML(int parameterIndex, SQLXML value) throws SQLException {
     throw NotSupported.method("setSQLXML");
   }
 
   @Override
-  public void setAsciiStream(int a0, InputStream a1, long a2) throws SQLException {
+  public void setAsciiStream(int parameterIndex, InputStream value, long length)
+      throws SQLException {
     throw NotSupported.method("setAsciiStream");
   }
 
   @Override
-  public void setBinaryStream(int a0, InputStream a1, long a2) throws SQLException {
+  public void setBinaryStream(int parameterIndex, InputStream value, long length)
+      throws SQLException {
     throw NotSupported.method("setBinaryStream");
   }
 
   @Override
-  public void setCharacterStream(int a0, Reader a1, long a2) throws SQLException {
+  public void setCharacterStream(int parameterIndex, Reader value, long length)
+      throws SQLException {
     throw NotSupported.method("setCharacterStream");
   }
 
   @Override
-  public void setAsciiStream(int a0, InputStream a1) throws SQLException {
+  public void setAsciiStream(int parameterIndex, InputStream value) throws SQLException {
     throw NotSupported.method("setAsciiStream");
   }
 
   @Override
-  public void setBinaryStream(int a0, InputStream a1) throws SQLException {
+  public void setBinaryStream(int parameterIndex, InputStream value) throws SQLException {
     throw NotSupported.method("setBinaryStream");
   }
 
   @Override
-  public void setCharacterStream(int a0, Reader a1) throws SQLException {
+  public void setCharacterStream(int parameterIndex, Reader value) throws SQLException {
     throw NotSupported.method("setCharacterStream");
   }
 
   @Override
-  public void setNCharacterStream(int a0, Reader a1) throws SQLException {
+  public void setNCharacterStream(int parameterIndex, Reader value) throws SQLException {
     throw NotSupported.method("setNCharacterStream");
   }
 
   @Override
-  public void setClob(int a0, Reader a1) throws SQLException {
+  public void setClob(int parameterIndex, Reader value) throws SQLException {
     throw NotSupported.method("setClob");
   }
 
   @Override
-  public void setBlob(int a0, InputStream a1) throws SQLException {
+  public void setBlob(int parameterIndex, InputStream value) throws SQLException {
     throw NotSupported.method("setBlob");
   }
 
   @Override
-  public void setNClob(int a0, Reader a1) throws SQLException {
+  public void setNClob(int parameterIndex, Reader value) throws SQLException {
     throw NotSupported.method("setNClob");
   }
 }

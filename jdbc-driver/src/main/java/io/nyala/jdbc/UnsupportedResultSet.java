@@ -25,13 +25,13 @@ import java.util.Map;
 abstract class UnsupportedResultSet implements ResultSet {
   @Override
   @Deprecated
-  public InputStream getUnicodeStream(int a0) throws SQLException {
+  public InputStream getUnicodeStream(int columnIndex) throws SQLException {
     throw NotSupported.method("getUnicodeStream");
   }
 
   @Override
   @Deprecated
-  public InputStream getUnicodeStream(String a0) throws SQLException {
+  public InputStream getUnicodeStream(String columnLabel) throws SQLException {
     throw NotSupported.method("getUnicodeStream");
   }
 
@@ -61,12 +61,12 @@ abstract class UnsupportedResultSet implements ResultSet {
   }
 
   @Override
-  public boolean absolute(int a0) throws SQLException {
+  public boolean absolute(int row) throws SQLException {
     throw NotSupported.method("absolute");
   }
 
   @Override
-  public boolean relative(int a0) throws SQLException {
+  public boolean relative(int rows) throws SQLException {
     throw NotSupported.method("relative");
   }
 
@@ -91,192 +91,198 @@ abstract class UnsupportedResultSet implements ResultSet {
   }
 
   @Override
-  public void updateNull(int a0) throws SQLException {
+  public void updateNull(int columnIndex) throws SQLException {
     throw NotSupported.method("updateNull");
   }
 
   @Override
-  public void updateBoolean(int a0, boolean a1) throws SQLException {
+  public void updateBoolean(int columnIndex, boolean value) throws SQLException {
     throw NotSupported.method("updateBoolean");
   }
 
   @Override
-  public void updateByte(int a0, byte a1) throws SQLException {
+  public void updateByte(int columnIndex, byte value) throws SQLException {
     throw NotSupported.method("updateByte");
   }
 
   @Override
-  public void updateShort(int a0, short a1) throws SQLException {
+  public void updateShort(int columnIndex, short value) throws SQLException {
     throw NotSupported.method("updateShort");
   }
 
   @Override
-  public void updateInt(int a0, int a1) throws SQLException {
+  public void updateInt(int columnIndex, int value) throws SQLException {
     throw NotSupported.method("updateInt");
   }
 
   @Override
-  public void updateLong(int a0, long a1) throws SQLException {
+  public void updateLong(int columnIndex, long value) throws SQLException {
     throw NotSupported.method("updateLong");
   }
 
   @Override
-  public void updateFloat(int a0, float a1) throws SQLException {
+  public void updateFloat(int columnIndex, float value) throws SQLException {
     throw NotSupported.method("updateFloat");
   }
 
   @Override
-  public void updateDouble(int a0, double a1) throws SQLException {
+  public void updateDouble(int columnIndex, double value) throws SQLException {
     throw NotSupported.method("updateDouble");
   }
 
   @Override
-  public void updateBigDecimal(int a0, BigDecimal a1) throws SQLException {
+  public void updateBigDecimal(int columnIndex, BigDecimal value) throws SQLException {
     throw NotSupported.method("updateBigDecimal");
   }
 
   @Override
-  public void updateString(int a0, String a1) throws SQLException {
+  public void updateString(int columnIndex, String value) throws SQLException {
     throw NotSupported.method("updateString");
   }
 
   @Override
-  public void updateBytes(int a0, byte[] a1) throws SQLException {
+  public void updateBytes(int columnIndex, byte[] value) throws SQLException {
     throw NotSupported.method("updateBytes");
   }
 
   @Override
-  public void updateDate(int a0, Date a1) throws SQLException {
+  public void updateDate(int columnIndex, Date value) throws SQLException {
     throw NotSupported.method("updateDate");
   }
 
   @Override
-  public void updateTime(int a0, Time a1) throws SQLException {
+  public void updateTime(int columnIndex, Time value) throws SQLException {
     throw NotSupported.method("updateTime");
   }
 
   @Override
-  public void updateTimestamp(int a0, Timestamp a1) throws SQLException {
+  public void updateTimestamp(int columnIndex, Timestamp value) throws SQLException {
     throw NotSupported.method("updateTimestamp");
   }
 
   @Override
-  public void updateAsciiStream(int a0, InputStream a1, int a2) throws SQLException {
+  public void updateAsciiStream(int columnIndex, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("updateAsciiStream");
   }
 
   @Override
-  public void updateBinaryStream(int a0, InputStream a1, int a2) throws SQLException {
+  public void updateBinaryStream(int columnIndex, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("updateBinaryStream");
   }
 
   @Override
-  public void updateCharacterStream(int a0, Reader a1, int a2) throws SQLException {
+  public void updateCharacterStream(int columnIndex, Reader value, int length) throws SQLException {
     throw NotSupported.method("updateCharacterStream");
   }
 
   @Override
-  public void updateObject(int a0, Object a1, int a2) throws SQLException {
+  public void updateObject(int columnIndex, Object value, int scaleOrLength) throws SQLException {
     throw NotSupported.method("updateObject");
   }
 
   @Override
-  public void updateObject(int a0, Object a1) throws SQLException {
+  public void updateObject(int columnIndex, Object value) throws SQLException {
     throw NotSupported.method("updateObject");
   }
 
   @Override
-  public void updateNull(String a0) throws SQLException {
+  public void updateNull(String columnLabel) throws SQLException {
     throw NotSupported.method("updateNull");
   }
 
   @Override
-  public void updateBoolean(String a0, boolean a1) throws SQLException {
+  public void updateBoolean(String columnLabel, boolean value) throws SQLException {
     throw NotSupported.method("updateBoolean");
   }
 
   @Override
-  public void updateByte(String a0, byte a1) throws SQLException {
+  public void updateByte(String columnLabel, byte value) throws SQLException {
     throw NotSupported.method("updateByte");
   }
 
   @Override
-  public void updateShort(String a0, short a1) throws SQLException {
+  public void updateShort(String columnLabel, short value) throws SQLException {
     throw NotSupported.method("updateShort");
   }
 
   @Override
-  public void updateInt(String a0, int a1) throws SQLException {
+  public void updateInt(String columnLabel, int value) throws SQLException {
     throw NotSupported.method("updateInt");
   }
 
   @Override
-  public void updateLong(String a0, long a1) throws SQLException {
+  public void updateLong(String columnLabel, long value) throws SQLException {
     throw NotSupported.method("updateLong");
   }
 
   @Override
-  public void updateFloat(String a0, float a1) throws SQLException {
+  public void updateFloat(String columnLabel, float value) throws SQLException {
     throw NotSupported.method("updateFloat");
   }
 
   @Override
-  public void updateDouble(String a0, double a1) throws SQLException {
+  public void updateDouble(String columnLabel, double value) throws SQLException {
     throw NotSupported.method("updateDouble");
   }
 
   @Override
-  public void updateBigDecimal(String a0, BigDecimal a1) throws SQLException {
+  public void updateBigDecimal(String columnLabel, BigDecimal value) throws SQLException {
     throw NotSupported.method("updateBigDecimal");
   }
 
   @Override
-  public void updateString(String a0, String a1) throws SQLException {
+  public void updateString(String columnLabel, String value) throws SQLException {
     throw NotSupported.method("updateString");
   }
 
   @Override
-  public void updateBytes(String a0, byte[] a1) throws SQLException {
+  public void updateBytes(String columnLabel, byte[] value) throws SQLException {
     throw NotSupported.method("updateBytes");
   }
 
   @Override
-  public void updateDate(String a0, Date a1) throws SQLException {
+  public void updateDate(String columnLabel, Date value) throws SQLException {
     throw NotSupported.method("updateDate");
   }
 
   @Override
-  public void updateTime(String a0, Time a1) throws SQLException {
+  public void updateTime(String columnLabel, Time value) throws SQLException {
     throw NotSupported.method("updateTime");
   }
 
   @Override
-  public void updateTimestamp(String a0, Timestamp a1) throws SQLException {
+  public void updateTimestamp(String columnLabel, Timestamp value) throws SQLException {
     throw NotSupported.method("updateTimestamp");
   }
 
   @Override
-  public void updateAsciiStream(String a0, InputStream a1, int a2) throws SQLException {
+  public void updateAsciiStream(String columnLabel, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("updateAsciiStream");
   }
 
   @Override
-  public void updateBinaryStream(String a0, InputStream a1, int a2) throws SQLException {
+  public void updateBinaryStream(String columnLabel, InputStream value, int length)
+      throws SQLException {
     throw NotSupported.method("updateBinaryStream");
   }
 
   @Override
-  public void updateCharacterStream(String a0, Reader a1, int a2) throws SQLException {
+  public void updateCharacterStream(String columnLabel, Reader value, int length)
+      throws SQLException {
     throw NotSupported.method("updateCharacterStream");
   }
 
   @Override
-  public void updateObject(String a0, Object a1, int a2) throws SQLException {
+  public void updateObject(String columnLabel, Object value, int scaleOrLength)
+      throws SQLException {
     throw NotSupported.method("updateObject");
   }
 
   @Override
-  public void updateObject(String a0, Object a1) throws SQLException {
+  public void updateObject(String columnLabel, Object value) throws SQLException {
     throw NotSupported.method("updateObject");
   }
 
@@ -316,322 +322,330 @@ abstract class UnsupportedResultSet implements ResultSet {
   }
 
   @Override
-  public Object getObject(int a0, Map<String, Class<?>> a1) throws SQLException {
+  public Object getObject(int columnIndex, Map<String, Class<?>> typeMap) throws SQLException {
     throw NotSupported.method("getObject");
   }
 
   @Override
-  public Ref getRef(int a0) throws SQLException {
+  public Ref getRef(int columnIndex) throws SQLException {
     throw NotSupported.method("getRef");
   }
 
   @Override
-  public Blob getBlob(int a0) throws SQLException {
+  public Blob getBlob(int columnIndex) throws SQLException {
     throw NotSupported.method("getBlob");
   }
 
   @Override
-  public Clob getClob(int a0) throws SQLException {
+  public Clob getClob(int columnIndex) throws SQLException {
     throw NotSupported.method("getClob");
   }
 
   @Override
-  public Array getArray(int a0) throws SQLException {
+  public Array getArray(int columnIndex) throws SQLException {
     throw NotSupported.method("getArray");
   }
 
   @Override
-  public Object getObject(String a0, Map<String, Class<?>> a1) throws SQLException {
+  public Object getObject(String columnLabel, Map<String, Class<?>> typeMap) throws SQLException {
     throw NotSupported.method("getObject");
   }
 
   @Override
-  public Ref getRef(String a0) throws SQLException {
+  public Ref getRef(String columnLabel) throws SQLException {
     throw NotSupported.method("getRef");
   }
 
   @Override
-  public Blob getBlob(String a0) throws SQLException {
+  public Blob getBlob(String columnLabel) throws SQLException {
     throw NotSupported.method("getBlob");
   }
 
   @Override
-  public Clob getClob(String a0) throws SQLException {
+  public Clob getClob(String columnLabel) throws SQLException {
     throw NotSupported.method("getClob");
   }
 
   @Override
-  public Array getArray(String a0) throws SQLException {
+  public Array getArray(String columnLabel) throws SQLException {
     throw NotSupported.method("getArray");
   }
 
   @Override
-  public URL getURL(int a0) throws SQLException {
+  public URL getURL(int columnIndex) throws SQLException {
     throw NotSupported.method("getURL");
   }
 
   @Override
-  public URL getURL(String a0) throws SQLException {
+  public URL getURL(String columnLabel) throws SQLException {
     throw NotSupported.method("getURL");
   }
 
   @Override
-  public void updateRef(int a0, Ref a1) throws SQLException {
+  public void updateRef(int columnIndex, Ref value) throws SQLException {
     throw NotSupported.method("updateRef");
   }
 
   @Override
-  public void updateRef(String a0, Ref a1) throws SQLException {
+  public void updateRef(String columnLabel, Ref value) throws SQLException {
     throw NotSupported.method("updateRef");
   }
 
   @Override
-  public void updateBlob(int a0, Blob a1) throws SQLException {
+  public void updateBlob(int columnIndex, Blob value) throws SQLException {
     throw NotSupported.method("updateBlob");
   }
 
   @Override
-  public void updateBlob(String a0, Blob a1) throws SQLException {
+  public void updateBlob(String columnLabel, Blob value) throws SQLException {
     throw NotSupported.method("updateBlob");
   }
 
   @Override
-  public void updateClob(int a0, Clob a1) throws SQLException {
+  public void updateClob(int columnIndex, Clob value) throws SQLException {
     throw NotSupported.method("updateClob");
   }
 
   @Override
-  public void updateClob(String a0, Clob a1) throws SQLException {
+  public void updateClob(String columnLabel, Clob value) throws SQLException {
     throw NotSupported.method("updateClob");
   }
 
   @Override
-  public void updateArray(int a0, Array a1) throws SQLException {
+  public void updateArray(int columnIndex, Array value) throws SQLException {
     throw NotSupported.method("updateArray");
   }
 
   @Override
-  public void updateArray(String a0, Array a1) throws SQLException {
+  public void updateArray(String columnLabel, Array value) throws SQLException {
     throw NotSupported.method("updateArray");
   }
 
   @Override
-  public RowId getRowId(int a0) throws SQLException {
+  public RowId getRowId(int columnIndex) throws SQLException {
     throw NotSupported.method("getRowId");
   }
 
   @Override
-  public RowId getRowId(String a0) throws SQLException {
+  public RowId getRowId(String columnLabel) throws SQLException {
     throw NotSupported.method("getRowId");
   }
 
   @Override
-  public void updateRowId(int a0, RowId a1) throws SQLException {
+  public void updateRowId(int columnIndex, RowId value) throws SQLException {
     throw NotSupported.method("updateRowId");
   }
 
   @Override
-  public void updateRowId(String a0, RowId a1) throws SQLException {
+  public void updateRowId(String columnLabel, RowId value) throws SQLException {
     throw NotSupported.method("updateRowId");
   }
 
   @Override
-  public void updateNString(int a0, String a1) throws SQLException {
+  public void updateNString(int columnIndex, String value) throws SQLException {
     throw NotSupported.method("updateNString");
   }
 
   @Override
-  public void updateNString(String a0, String a1) throws SQLException {
+  public void updateNString(String columnLabel, String value) throws SQLException {
     throw NotSupported.method("updateNString");
   }
 
   @Override
-  public void updateNClob(int a0, NClob a1) throws SQLException {
+  public void updateNClob(int columnIndex, NClob value) throws SQLException {
     throw NotSupported.method("updateNClob");
   }
 
   @Override
-  public void updateNClob(String a0, NClob a1) throws SQLException {
+  public void updateNClob(String columnLabel, NClob value) throws SQLException {
     throw NotSupported.method("updateNClob");
   }
 
   @Override
-  public NClob getNClob(int a0) throws SQLException {
+  public NClob getNClob(int columnIndex) throws SQLException {
     throw NotSupported.method("getNClob");
   }
 
   @Override
-  public NClob getNClob(String a0) throws SQLException {
+  public NClob getNClob(String columnLabel) throws SQLException {
     throw NotSupported.method("getNClob");
   }
 
   @Override
-  public SQLXML getSQLXML(int a0) throws SQLException {
+  public SQLXML getSQLXML(int columnIndex) throws SQLException {
     throw NotSupported.method("getSQLXML");
   }
 
   @Override
-  public SQLXML getSQLXML(String a0) throws SQLException {
+  public SQLXML getSQLXML(String columnLabel) throws SQLException {
     throw NotSupported.method("getSQLXML");
   }
 
   @Override
-  public void updateSQLXML(int a0, SQLXML a1) throws SQLException {
+  public void updateSQLXML(int columnIndex, SQLXML value) throws SQLException {
     throw NotSupported.method("updateSQLXML");
   }
 
   @Override
-  public void updateSQLXML(String a0, SQLXML a1) throws SQLException {
+  public void updateSQLXML(String columnLabel, SQLXML value) throws SQLException {
     throw NotSupported.method("updateSQLXML");
   }
 
   @Override
-  public Reader getNCharacterStream(int a0) throws SQLException {
+  public Reader getNCharacterStream(int columnIndex) throws SQLException {
     throw NotSupported.method("getNCharacterStream");
   }
 
   @Override
-  public Reader getNCharacterStream(String a0) throws SQLException {
+  public Reader getNCharacterStream(String columnLabel) throws SQLException {
     throw NotSupported.method("getNCharacterStream");
   }
 
   @Override
-  public void updateNCharacterStream(int a0, Reader a1, long a2) throws SQLException {
+  public void updateNCharacterStream(int columnIndex, Reader value, long length)
+      throws SQLException {
     throw NotSupported.method("updateNCharacterStream");
   }
 
   @Override
-  public void updateNCharacterStream(String a0, Reader a1, long a2) throws SQLException {
+  public void updateNCharacterStream(String columnLabel, Reader value, long length)
+      throws SQLException {
     throw NotSupported.method("updateNCharacterStream");
   }
 
   @Override
-  public void updateAsciiStream(int a0, InputStream a1, long a2) throws SQLException {
+  public void updateAsciiStream(int columnIndex, InputStream value, long length)
+      throws SQLException {
     throw NotSupported.method("updateAsciiStream");
   }
 
   @Override
-  public void updateBinaryStream(int a0, InputStream a1, long a2) throws SQLException {
+  public void updateBinaryStream(int columnIndex, InputStream value, long length)
+      throws SQLException {
     throw NotSupported.method("updateBinaryStream");
   }
 
   @Override
-  public void updateCharacterStream(int a0, Reader a1, long a2) throws SQLException {
+  public void updateCharacterStream(int columnIndex, Reader value, long length)
+      throws SQLException {
     throw NotSupported.method("updateCharacterStream");
   }
 
   @Override
-  public void updateAsciiStream(String a0, InputStream a1, long a2) throws SQLException {
+  public void updateAsciiStream(String columnLabel, InputStream value, long length)
+      throws SQLException {
     throw NotSupported.method("updateAsciiStream");
   }
 
   @Override
-  public void updateBinaryStream(String a0, InputStream a1, long a2) throws SQLException {
+  public void updateBinaryStream(String columnLabel, InputStream value, long length)
+      throws SQLException {
     throw NotSupported.method("updateBinaryStream");
   }
 
   @Override
-  public void updateCharacterStream(String a0, Reader a1, long a2) throws SQLException {
+  public void updateCharacterStream(String columnLabel, Reader value, long length)
+      throws SQLException {
     throw NotSupported.method("updateCharacterStream");
   }
 
   @Override
-  public void updateBlob(int a0, InputStream a1, long a2) throws SQLException {
+  public void updateBlob(int columnIndex, InputStream value, long length) throws SQLException {
     throw NotSupported.method("updateBlob");
   }
 
   @Override
-  public void updateBlob(String a0, InputStream a1, long a2) throws SQLException {
+  public void updateBlob(String columnLabel, InputStream value, long length) throws SQLException {
     throw NotSupported.method("updateBlob");
   }
 
   @Override
-  public void updateClob(int a0, Reader a1, long a2) throws SQLException {
+  public void updateClob(int columnIndex, Reader value, long length) throws SQLException {
     throw NotSupported.method("updateClob");
   }
 
   @Override
-  public void updateClob(String a0, Reader a1, long a2) throws SQLException {
+  public void updateClob(String columnLabel, Reader value, long length) throws SQLException {
     throw NotSupported.method("updateClob");
   }
 
   @Override
-  public void updateNClob(int a0, Reader a1, long a2) throws SQLException {
+  public void updateNClob(int columnIndex, Reader value, long length) throws SQLException {
     throw NotSupported.method("updateNClob");
   }
 
   @Override
-  public void updateNClob(String a0, Reader a1, long a2) throws SQLException {
+  public void updateNClob(String columnLabel, Reader value, long length) throws SQLException {
     throw NotSupported.method("updateNClob");
   }
 
   @Override
-  public void updateNCharacterStream(int a0, Reader a1) throws SQLException {
+  public void updateNCharacterStream(int columnIndex, Reader value) throws SQLException {
     throw NotSupported.method("updateNCharacterStream");
   }
 
   @Override
-  public void updateNCharacterStream(String a0, Reader a1) throws SQLException {
+  public void updateNCharacterStream(String columnLabel, Reader value) throws SQLException {
     throw NotSupported.method("updateNCharacterStream");
   }
 
   @Override
-  public void updateAsciiStream(int a0, InputStream a1) throws SQLException {
+  public void updateAsciiStream(int columnIndex, InputStream value) throws SQLException {
     throw NotSupported.method("updateAsciiStream");
   }
 
   @Override
-  public void updateBinaryStream(int a0, InputStream a1) throws SQLException {
+  public void updateBinaryStream(int columnIndex, InputStream value) throws SQLException {
     throw NotSupported.method("updateBinaryStream");
   }
 
   @Override
-  public void updateCharacterStream(int a0, Reader a1) throws SQLException {
+  public void updateCharacterStream(int columnIndex, Reader value) throws SQLException {
     throw NotSupported.method("updateCharacterStream");
   }
 
   @Override
-  public void updateAsciiStream(String a0, InputStream a1) throws SQLException {
+  public void updateAsciiStream(String columnLabel, InputStream value) throws SQLException {
     throw NotSupported.method("updateAsciiStream");
   }
 
   @Override
-  public void updateBinaryStream(String a0, InputStream a1) throws SQLException {
+  public void updateBinaryStream(String columnLabel, InputStream value) throws SQLException {
     throw NotSupported.method("updateBinaryStream");
   }
 
   @Override
-  public void updateCharacterStream(String a0, Reader a1) throws SQLException {
+  public void updateCharacterStream(String columnLabel, Reader value) throws SQLException {
     throw NotSupported.method("updateCharacterStream");
   }
 
   @Override
-  public void updateBlob(int a0, InputStream a1) throws SQLException {
+  public void updateBlob(int columnIndex, InputStream value) throws SQLException {
     throw NotSupported.method("updateBlob");
   }
 
   @Override
-  public void updateBlob(String a0, InputStream a1) throws SQLException {
+  public void updateBlob(String columnLabel, InputStream value) throws SQLException {
     throw NotSupported.method("updateBlob");
   }
 
   @Override
-  public void updateClob(int a0, Reader a1) throws SQLException {
+  public void updateClob(int columnIndex, Reader value) throws SQLException {
     throw NotSupported.method("updateClob");
   }
 
   @Override
-  public void updateClob(String a0, Reader a1) throws SQLException {
+  public void updateClob(String columnLabel, Reader value) throws SQLException {
     throw NotSupported.method("updateClob");
   }
 
   @Override
-  public void updateNClob(int a0, Reader a1) throws SQLException {
+  public void updateNClob(int columnIndex, Reader value) throws SQLException {
     throw NotSupported.method("updateNClob");
   }
 
   @Override
-  public void updateNClob(String a0, Reader a1) throws SQLException {
+  public void updateNClob(String columnLabel, Reader value) throws SQLException {
     throw NotSupported.method("updateNClob");
   }
 }

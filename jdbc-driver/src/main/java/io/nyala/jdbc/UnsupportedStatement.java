@@ -6,27 +6,27 @@ import java.sql.Statement;
 /** The methods of JDBC statements that this driver does not support. They throw an exception. */
 abstract class UnsupportedStatement implements Statement {
   @Override
-  public void setCursorName(String a0) throws SQLException {
+  public void setCursorName(String name) throws SQLException {
     throw NotSupported.method("setCursorName");
   }
 
   @Override
-  public int executeUpdate(String a0, int[] a1) throws SQLException {
+  public int executeUpdate(String sql, int[] columnIndexes) throws SQLException {
     throw NotSupported.method("executeUpdate");
   }
 
   @Override
-  public int executeUpdate(String a0, String[] a1) throws SQLException {
+  public int executeUpdate(String sql, String[] columnNames) throws SQLException {
     throw NotSupported.method("executeUpdate");
   }
 
   @Override
-  public boolean execute(String a0, int[] a1) throws SQLException {
+  public boolean execute(String sql, int[] columnIndexes) throws SQLException {
     throw NotSupported.method("execute");
   }
 
   @Override
-  public boolean execute(String a0, String[] a1) throws SQLException {
+  public boolean execute(String sql, String[] columnNames) throws SQLException {
     throw NotSupported.method("execute");
   }
 }

@@ -6,10 +6,10 @@ import java.sql.SQLException;
 final class Unwrapping {
   private Unwrapping() {}
 
-  static <T> T unwrap(Object object, Class<T> wanted) throws SQLException {
-    if (wanted.isInstance(object)) {
-      return wanted.cast(object);
+  static <T> T unwrap(Object object, Class<T> targetClass) throws SQLException {
+    if (targetClass.isInstance(object)) {
+      return targetClass.cast(object);
     }
-    throw new SQLException("This object does not implement " + wanted.getName(), "HY000");
+    throw new SQLException("This object does not implement " + targetClass.getName(), "HY000");
   }
 }

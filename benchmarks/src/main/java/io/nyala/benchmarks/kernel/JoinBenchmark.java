@@ -78,8 +78,8 @@ public class JoinBenchmark {
             Optional.empty());
     Random random = new Random(7);
     int[] order = shuffled(buildRows, random);
-    build = rows(buildRows, row -> 2L * order[row]);
-    probe = rows(PROBE_ROWS, row -> random.nextInt(2 * buildRows));
+    build = createBatches(buildRows, row -> 2L * order[row]);
+    probe = createBatches(PROBE_ROWS, row -> random.nextInt(2 * buildRows));
     memory = KernelContext.createMemoryPool();
     table = buildTable(memory);
   }
@@ -94,7 +94,7 @@ public class JoinBenchmark {
     return numbers;
   }
 
-  private List<VectorBatch> rows(int count, IntToLongFunction keys) {
+  private List<VectorBatch> createBatches(int count, IntToLongFunction keys) {
     List<VectorBatch> batches = new ArrayList<>();
     for (int from = 0; from < count; from += VectorBatch.DEFAULT_SIZE) {
       int size = Math.min(VectorBatch.DEFAULT_SIZE, count - from);

@@ -60,7 +60,7 @@ final class LineitemRows {
     while (all.hasNext()) {
       rows.add(all.next());
       if (rows.size() == VectorBatch.DEFAULT_SIZE || !all.hasNext()) {
-        batches.add(batch(rows, columns));
+        batches.add(toBatch(rows, columns));
         rows.clear();
       }
     }
@@ -71,7 +71,7 @@ final class LineitemRows {
     return batches.stream().mapToLong(VectorBatch::size).sum();
   }
 
-  private static VectorBatch batch(List<LineItem> rows, List<String> names) {
+  private static VectorBatch toBatch(List<LineItem> rows, List<String> names) {
     Vector[] vectors = new Vector[names.size()];
     for (int i = 0; i < vectors.length; i++) {
       int ordinal = ordinal(names.get(i));
@@ -100,14 +100,14 @@ final class LineitemRows {
       case 11 -> builder.setLong(position, row.getCommitDate());
       case 12 -> builder.setLong(position, row.getReceiptDate());
       default -> {
-        byte[] bytes = text(row, ordinal).getBytes(UTF_8);
+        byte[] bytes = stringValue(row, ordinal).getBytes(UTF_8);
         text.set(bytes, 0, bytes.length);
         builder.set(position, text);
       }
     }
   }
 
-  private static String text(LineItem row, int ordinal) {
+  private static String stringValue(LineItem row, int ordinal) {
     return switch (ordinal) {
       case 8 -> row.getReturnFlag();
       case 9 -> row.getStatus();

@@ -75,8 +75,8 @@ public final class PlanningGrowth {
    */
   private static String measureCell(PlannerFixture fixture, String text) {
     long before = THREADS.getCurrentThreadCpuTime();
-    TimerTask impatience = cancellationTask(Thread.currentThread(), before);
-    TIMER.schedule(impatience, 500, 500);
+    TimerTask timeoutTask = cancellationTask(Thread.currentThread(), before);
+    TIMER.schedule(timeoutTask, 500, 500);
     String form = "%s";
     try {
       PlannerContext context = fixture.context(TestAccessControl.ADMIN);
@@ -88,7 +88,7 @@ public final class PlanningGrowth {
         System.out.println(e.getMessage());
       }
     } finally {
-      impatience.cancel();
+      timeoutTask.cancel();
     }
     double millis = (THREADS.getCurrentThreadCpuTime() - before) / 1e6;
     Thread.interrupted();

@@ -142,7 +142,7 @@ public class ScanBenchmark {
       output.add(new ScanColumn(name, COLUMNS.get(ordinal).type(), false, ordinal));
     }
     scan = new ScanSpec(COLUMNS, output, List.of(), Map.of(), Optional.empty());
-    split = onlyFile(storage);
+    split = createSplitOfWrittenFile(storage);
   }
 
   private void writeFile(HdfsBatchSinkFactory sinks, StorageFormat storage) {
@@ -185,7 +185,7 @@ public class ScanBenchmark {
     return new VectorBatch(size, columns);
   }
 
-  private Split onlyFile(StorageFormat storage) throws IOException {
+  private Split createSplitOfWrittenFile(StorageFormat storage) throws IOException {
     Path file;
     try (Stream<Path> files = Files.walk(directory)) {
       file =

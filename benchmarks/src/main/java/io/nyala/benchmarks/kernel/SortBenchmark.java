@@ -72,12 +72,12 @@ public class SortBenchmark {
               size,
               new LongVector(size, null, dates),
               new LongVector(size, null, numbers),
-              names(random, size),
+              randomNames(random, size),
               new LongVector(size, null, prices)));
     }
   }
 
-  private static BytesVector names(Random random, int size) {
+  private static BytesVector randomNames(Random random, int size) {
     int[] starts = new int[size];
     int[] lengths = new int[size];
     StringBuilder text = new StringBuilder();
@@ -90,20 +90,20 @@ public class SortBenchmark {
     return new BytesVector(size, null, data, starts, lengths);
   }
 
-  private static OperatorContext context() {
+  private static OperatorContext createContext() {
     return KernelContext.createOperatorContext(KernelContext.createMemoryPool());
   }
 
   @Benchmark
   @OperationsPerInvocation(ROWS)
   public long sort(Blackhole sink) {
-    return KernelContext.drive(new SortOperator(context(), TYPES, keys), rows, sink);
+    return KernelContext.drive(new SortOperator(createContext(), TYPES, keys), rows, sink);
   }
 
   @Benchmark
   @OperationsPerInvocation(ROWS)
   public long top100(Blackhole sink) {
-    return KernelContext.drive(new TopNOperator(context(), TYPES, keys, 100), rows, sink);
+    return KernelContext.drive(new TopNOperator(createContext(), TYPES, keys, 100), rows, sink);
   }
 
   /** Computes a row number and a running sum over a single partition. */
@@ -132,6 +132,6 @@ public class SortBenchmark {
                     false,
                     running,
                     DataType.BIGINT)));
-    return KernelContext.drive(new WindowOperator(context(), window), rows, sink);
+    return KernelContext.drive(new WindowOperator(createContext(), window), rows, sink);
   }
 }

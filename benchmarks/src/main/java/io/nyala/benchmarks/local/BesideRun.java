@@ -62,23 +62,23 @@ public final class BesideRun implements Callable<Integer> {
         new LocalExecutor(
             threads, tables.sources(), new CompiledExpressions(), directory.resolve("spill"))) {
       run(executor, large);
-      latencies(executor, small); // warm-up
+      measureLatencies(executor, small); // warm-up
       System.out.println("| | p50 ms | p99 ms | slowest ms | large queries meanwhile |");
       System.out.println("|---|---:|---:|---:|---:|");
-      print("alone", latencies(executor, small), 0);
-      AtomicInteger ended = new AtomicInteger();
+      print("alone", measureLatencies(executor, small), 0);
+      AtomicInteger finishedLargeQueries = new AtomicInteger();
       Thread loop =
           new Thread(
               () -> {
                 while (!Thread.currentThread().isInterrupted()) {
                   run(executor, large);
-                  ended.incrementAndGet();
+                  finishedLargeQueries.incrementAndGet();
                 }
               });
       loop.start();
-      double[] beside = latencies(executor, small);
+      double[] beside = measureLatencies(executor, small);
       loop.interrupt();
-      print("beside q" + query, beside, ended.get());
+      print("beside q" + query, beside, finishedLargeQueries.get());
       loop.join();
     }
     return 0;
@@ -89,7 +89,7 @@ public final class BesideRun implements Callable<Integer> {
   }
 
   /** Runs the query repeatedly. Returns the latencies in milliseconds, sorted. */
-  private double[] latencies(LocalExecutor executor, PlanWithSplits small) {
+  private double[] measureLatencies(LocalExecutor executor, PlanWithSplits small) {
     double[] millis = new double[count];
     for (int i = 0; i < count; i++) {
       long begin = System.nanoTime();
@@ -100,11 +100,11 @@ public final class BesideRun implements Callable<Integer> {
     return millis;
   }
 
-  private static void print(String what, double[] millis, int large) {
+  private static void print(String label, double[] millis, int large) {
     System.out.printf(
         Locale.ROOT,
         "| %s | %.2f | %.2f | %.2f | %d |%n",
-        what,
+        label,
         millis[millis.length / 2],
         millis[millis.length * 99 / 100],
         millis[millis.length - 1],

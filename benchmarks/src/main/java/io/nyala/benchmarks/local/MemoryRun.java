@@ -127,8 +127,8 @@ public final class MemoryRun implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Path peers = sideBySideDirectory;
-    if (format == Format.PARQUET && peers == null) {
+    Path dataDirectory = sideBySideDirectory;
+    if (format == Format.PARQUET && dataDirectory == null) {
       System.err.println("--format PARQUET needs --from");
       return 2;
     }
@@ -136,45 +136,45 @@ public final class MemoryRun implements Callable<Integer> {
         new LocalTables(
             directory.resolve("scale-" + scale),
             scale,
-            peers == null ? null : peers.resolve("parquet"),
+            dataDirectory == null ? null : dataDirectory.resolve("parquet"),
             format == Format.ORC);
     System.out.println(
         "| query | s without limit | s within | reserved MiB without | within | live heap MiB | spilled MiB | allocated MiB | |\n"
             + "|---|---:|---:|---:|---:|---:|---:|---:|---|");
     LocalQueries queries = new LocalQueries(tables);
-    boolean sound = true;
+    boolean allPassed = true;
     for (int query = 1; query <= 22; query++) {
       if (queryNumbers.isEmpty() || queryNumbers.contains(query)) {
-        sound &= measure(query, tables, queries);
+        allPassed &= measure(query, tables, queries);
       }
     }
-    return sound ? 0 : 1;
+    return allPassed ? 0 : 1;
   }
 
   private boolean measure(int query, LocalTables tables, LocalQueries queries) throws IOException {
     PlanWithSplits planned = queries.plan(PlannerFixture.tpchQuery(query), "q" + query);
     List<String> faults = new ArrayList<>();
-    Run free = null;
-    Run within = null;
+    Run unlimited = null;
+    Run limited = null;
     long live = 0;
     try {
-      free = run(planned, tables, 0);
-      differenceFromDuckDb(query, free).ifPresent(faults::add);
+      unlimited = run(planned, tables, 0);
+      differenceFromDuckDb(query, unlimited).ifPresent(faults::add);
       if (limitMebibytes > 0) {
-        long bytes = (long) (limitMebibytes * MIB);
-        within = run(planned, tables, bytes);
-        live = measuresHeap ? peakLiveHeap(planned, tables, bytes) : 0;
-        AnswerComparison.difference(within.rows(), free.rows())
+        long limitBytes = (long) (limitMebibytes * MIB);
+        limited = run(planned, tables, limitBytes);
+        live = measuresHeap ? peakLiveHeap(planned, tables, limitBytes) : 0;
+        AnswerComparison.difference(limited.rows(), unlimited.rows())
             .ifPresent(
                 difference -> faults.add("the result differs under the limit: " + difference));
-        if (live > HEAP_TOLERANCE_FACTOR * bytes) {
+        if (live > HEAP_TOLERANCE_FACTOR * limitBytes) {
           faults.add("the live heap exceeds the limit");
         }
       }
     } catch (NyalaException e) {
       faults.add(e.code() + ": " + e.getMessage());
     }
-    Run last = within == null ? free : within;
+    Run last = limited == null ? unlimited : limited;
     if (last != null && !last.leaks().isEmpty()) {
       faults.add(last.leaks());
     }
@@ -182,13 +182,13 @@ public final class MemoryRun implements Callable<Integer> {
         Locale.ROOT,
         "| q%02d | %s | %s | %s | %s | %s | %s | %s | %s |%n",
         query,
-        free == null ? "" : formatNumber(free.seconds()),
-        within == null ? "" : formatNumber(within.seconds()),
-        free == null ? "" : formatNumber(free.peakBytes() / MIB),
-        within == null ? "" : formatNumber(within.peakBytes() / MIB),
+        unlimited == null ? "" : formatNumber(unlimited.seconds()),
+        limited == null ? "" : formatNumber(limited.seconds()),
+        unlimited == null ? "" : formatNumber(unlimited.peakBytes() / MIB),
+        limited == null ? "" : formatNumber(limited.peakBytes() / MIB),
         live == 0 ? "" : formatNumber(live / MIB),
         last == null ? "" : formatNumber(last.spilledBytes() / MIB),
-        free == null ? "" : formatNumber(free.allocatedBytes() / MIB),
+        unlimited == null ? "" : formatNumber(unlimited.allocatedBytes() / MIB),
         String.join("; ", faults));
     return faults.isEmpty();
   }
@@ -202,26 +202,28 @@ public final class MemoryRun implements Callable<Integer> {
    * known.
    */
   private Optional<String> differenceFromDuckDb(int query, Run run) throws IOException {
-    Path peers = sideBySideDirectory;
+    Path dataDirectory = sideBySideDirectory;
     Path expected =
-        peers == null
+        dataDirectory == null
             ? null
-            : peers.resolve("answers").resolve(String.format(Locale.ROOT, "q%02d.duckdb", query));
+            : dataDirectory
+                .resolve("answers")
+                .resolve(String.format(Locale.ROOT, "q%02d.duckdb", query));
     return expected == null || Files.notExists(expected)
         ? Optional.empty()
         : AnswerComparison.difference(run.rows(), AnswerFile.read(expected));
   }
 
   /** Returns the peak of the heap that the query holds when it runs under the limit. */
-  private long peakLiveHeap(PlanWithSplits planned, LocalTables tables, long bytes) {
+  private long peakLiveHeap(PlanWithSplits planned, LocalTables tables, long limitBytes) {
     LiveHeap watch = LiveHeap.start();
     try (watch) {
-      run(planned, tables, bytes);
+      run(planned, tables, limitBytes);
     }
     return watch.peakBytes();
   }
 
-  private Run run(PlanWithSplits planned, LocalTables tables, long bytes) {
+  private Run run(PlanWithSplits planned, LocalTables tables, long limitBytes) {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     try (LocalExecutor executor =
         new LocalExecutor(threads, tables.sources(), expressions, directory.resolve("spill"))) {
@@ -231,7 +233,7 @@ public final class MemoryRun implements Callable<Integer> {
           executor.run(
               planned.query().plan(),
               planned.splits(),
-              bytes,
+              limitBytes,
               batch -> collect(batch, planned.query(), rows));
       double seconds = (System.nanoTime() - begin) / 1e9;
       return new Run(

@@ -134,7 +134,7 @@ public final class SpreadRun implements Callable<Integer> {
     long nanos = 0;
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
       for (Path thread : (Iterable<Path>) threads::iterator) {
-        nanos += nanos(thread);
+        nanos += threadCpuNanos(thread);
       }
     }
     return nanos;
@@ -143,7 +143,7 @@ public final class SpreadRun implements Callable<Integer> {
   /**
    * Returns the CPU time in nanoseconds from a thread's directory in /proc; 0 for a JIT compiler.
    */
-  private static long nanos(Path thread) {
+  private static long threadCpuNanos(Path thread) {
     try {
       return Files.readString(thread.resolve("comm")).contains(" Compiler")
           ? 0

@@ -16,20 +16,20 @@ final class Machine {
         Locale.ROOT,
         "%d × %s, %s of memory, %s %s, JDK %s, load average at the end %s",
         Runtime.getRuntime().availableProcessors(),
-        field("/proc/cpuinfo", "model name"),
-        memory(),
+        readField("/proc/cpuinfo", "model name"),
+        describeMemory(),
         System.getProperty("os.name"),
         System.getProperty("os.version"),
         Runtime.version(),
         Files.readString(Path.of("/proc/loadavg")).split(" ")[0]);
   }
 
-  private static String memory() throws IOException {
-    String text = field("/proc/meminfo", "MemTotal").replaceAll("[^0-9]", "");
+  private static String describeMemory() throws IOException {
+    String text = readField("/proc/meminfo", "MemTotal").replaceAll("[^0-9]", "");
     return text.isEmpty() ? "?" : Math.round(Long.parseLong(text) / 1048576.0) + " GiB";
   }
 
-  private static String field(String file, String name) throws IOException {
+  private static String readField(String file, String name) throws IOException {
     try (Stream<String> lines = Files.lines(Path.of(file))) {
       return lines
           .filter(line -> line.startsWith(name))

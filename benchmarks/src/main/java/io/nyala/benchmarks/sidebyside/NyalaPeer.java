@@ -30,19 +30,19 @@ import org.jspecify.annotations.Nullable;
  * Nyala's INSERT wrote. The CPU time of all processes of the sandbox is counted.
  */
 final class NyalaPeer implements PeerEngine {
-  private final BenchmarkSettings setting;
+  private final BenchmarkSettings settings;
   private final NyalaSetup setup;
   private final Progress progress;
   private final Sandbox sandbox;
   private @Nullable Connection connection;
   private int runs;
 
-  NyalaPeer(BenchmarkSettings setting, NyalaSetup setup, Progress progress) {
-    this.setting = setting;
+  NyalaPeer(BenchmarkSettings settings, NyalaSetup setup, Progress progress) {
+    this.settings = settings;
     this.setup = setup;
     this.progress = progress;
     this.sandbox =
-        new Sandbox(new SandboxLayout(setting.dataDirectory("sandbox")), Installation.current());
+        new Sandbox(new SandboxLayout(settings.dataDirectory("sandbox")), Installation.current());
   }
 
   @Override
@@ -56,14 +56,14 @@ final class NyalaPeer implements PeerEngine {
       return "the same Nyala, " + setup.difference();
     }
     return "Nyala "
-        + setting.version("nyala")
+        + settings.version("nyala")
         + ", JDBC, Kerberized HDFS, one coordinator, one executor with "
-        + setting.threads()
+        + settings.threads()
         + " worker threads and "
-        + setting.heap()
+        + settings.heap()
         + " of heap, ORC (zstd) that it wrote"
-        + (setting.executorSettings().isEmpty() ? "" : ", " + setting.executorSettings())
-        + (setting.sessionSettings().isEmpty() ? "" : ", " + setting.sessionSettings());
+        + (settings.executorSettings().isEmpty() ? "" : ", " + settings.executorSettings())
+        + (settings.sessionSettings().isEmpty() ? "" : ", " + settings.sessionSettings());
   }
 
   private Set<String> services() {
@@ -81,13 +81,14 @@ final class NyalaPeer implements PeerEngine {
 
   @Override
   public void start() throws Exception {
-    Map<String, String> settings = new TreeMap<>(setting.executorSettings());
-    settings.putAll(setup.executorSettings());
-    int threads = Math.max(1, setting.threads() / setup.executors());
-    settings.put("nyala.engine.worker.threads", Integer.toString(threads));
-    SandboxOptions options = SandboxOptions.of(services()).withExecutors(setting.heap(), settings);
+    Map<String, String> executorConfiguration = new TreeMap<>(settings.executorSettings());
+    executorConfiguration.putAll(setup.executorSettings());
+    int threads = Math.max(1, settings.threads() / setup.executors());
+    executorConfiguration.put("nyala.engine.worker.threads", Integer.toString(threads));
+    SandboxOptions options =
+        SandboxOptions.of(services()).withExecutors(settings.heap(), executorConfiguration);
     sandbox.start(options, progress);
-    if (new SampleData(sandbox).load(setting.scale(), progress)) {
+    if (new SampleData(sandbox).load(settings.scale(), progress)) {
       sandbox.stop();
       // Restart, because loading has warmed up the JIT compiler, which would favour this setup.
       sandbox.start(options, progress);
@@ -96,7 +97,7 @@ final class NyalaPeer implements PeerEngine {
         KerberosUser.login(sandbox, SandboxPrincipals.ADMINISTRATOR).connect("tpch");
     connection = opened;
     try (Statement statement = opened.createStatement()) {
-      for (Map.Entry<String, String> entry : setting.sessionSettings().entrySet()) {
+      for (Map.Entry<String, String> entry : settings.sessionSettings().entrySet()) {
         statement.execute("SET " + entry.getKey() + "=" + entry.getValue());
       }
     }

@@ -42,7 +42,7 @@ final class PeerResult {
     return firstRunCpuSeconds;
   }
 
-  void firstRun(double cpuSeconds) {
+  void setFirstRunCpuSeconds(double cpuSeconds) {
     firstRunCpuSeconds = cpuSeconds;
   }
 
@@ -81,12 +81,12 @@ final class PeerResult {
   /**
    * Returns the median of the measured runs in seconds; null if the query did not run or failed.
    */
-  @Nullable Double medianSeconds(String query, ToLongFunction<Measurement> what) {
+  @Nullable Double medianSeconds(String query, ToLongFunction<Measurement> metric) {
     List<Measurement> runs = measuredRuns.get(query);
     if (runs == null || runs.isEmpty()) {
       return null;
     }
-    long[] sorted = runs.stream().mapToLong(what).sorted().toArray();
+    long[] sorted = runs.stream().mapToLong(metric).sorted().toArray();
     int middle = sorted.length / 2;
     double median =
         sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2.0;
@@ -97,10 +97,10 @@ final class PeerResult {
    * Returns the geometric mean over these queries in seconds. Times below one clock tick are
    * rounded up to 10 ms.
    */
-  OptionalDouble geometricMean(List<String> queries, ToLongFunction<Measurement> what) {
+  OptionalDouble geometricMean(List<String> queries, ToLongFunction<Measurement> metric) {
     OptionalDouble logarithm =
         queries.stream()
-            .map(query -> medianSeconds(query, what))
+            .map(query -> medianSeconds(query, metric))
             .filter(java.util.Objects::nonNull)
             .mapToDouble(seconds -> Math.log(Math.max(seconds, 0.01)))
             .average();
@@ -109,10 +109,10 @@ final class PeerResult {
         : OptionalDouble.empty();
   }
 
-  double totalSeconds(List<String> queries, ToLongFunction<Measurement> what) {
+  double totalSeconds(List<String> queries, ToLongFunction<Measurement> metric) {
     double total = 0;
     for (String query : queries) {
-      Double seconds = medianSeconds(query, what);
+      Double seconds = medianSeconds(query, metric);
       total += seconds == null ? 0 : seconds;
     }
     return total;

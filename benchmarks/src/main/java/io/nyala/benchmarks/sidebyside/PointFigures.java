@@ -30,18 +30,18 @@ record PointFigures(
         new StringBuilder(
             "| | connections | texts | p50 ms | p99 ms | queries per second | CPU ms per query |\n"
                 + "|---|---:|---|---:|---:|---:|---:|\n");
-    for (PointFigures one : all) {
+    for (PointFigures figures : all) {
       text.append(
           String.format(
               Locale.ROOT,
               "| %s | %d | %s | %.1f | %.1f | %.0f | %.1f |%n",
-              one.peer,
-              one.clients,
-              one.sameText ? "the same" : "another each time",
-              one.medianMillis,
-              one.p99Millis,
-              one.queriesPerSecond,
-              one.cpuMillisPerQuery));
+              figures.peer,
+              figures.clients,
+              figures.sameText ? "the same" : "another each time",
+              figures.medianMillis,
+              figures.p99Millis,
+              figures.queriesPerSecond,
+              figures.cpuMillisPerQuery));
     }
     return text.toString();
   }
@@ -84,18 +84,18 @@ record PointFigures(
   }
 
   private static String targetRow(
-      String what,
-      String must,
-      String aim,
+      String label,
+      String limit,
+      String goal,
       List<PointFigures> all,
       ToDoubleFunction<PointFigures> figure,
       int clients,
-      boolean beside) {
-    StringBuilder row = new StringBuilder("| " + what + " | " + must + " | " + aim + " |");
+      boolean relativeToTrino) {
+    StringBuilder row = new StringBuilder("| " + label + " | " + limit + " | " + goal + " |");
     for (boolean sameText : new boolean[] {true, false}) {
       OptionalDouble own = find(all, "nyala", clients, sameText, figure);
       OptionalDouble other =
-          beside ? find(all, "trino", clients, sameText, figure) : OptionalDouble.of(1);
+          relativeToTrino ? find(all, "trino", clients, sameText, figure) : OptionalDouble.of(1);
       if (own.isEmpty() || other.isEmpty()) {
         return "";
       }
@@ -111,7 +111,11 @@ record PointFigures(
       boolean sameText,
       ToDoubleFunction<PointFigures> figure) {
     return all.stream()
-        .filter(one -> one.peer.equals(peer) && one.clients == clients && one.sameText == sameText)
+        .filter(
+            figures ->
+                figures.peer.equals(peer)
+                    && figures.clients == clients
+                    && figures.sameText == sameText)
         .mapToDouble(figure)
         .findFirst();
   }

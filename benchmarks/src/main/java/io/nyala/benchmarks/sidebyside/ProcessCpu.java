@@ -41,23 +41,23 @@ final class ProcessCpu {
   }
 
   /** Returns the CPU nanoseconds of the live threads of one group in these processes. */
-  static long nanos(List<Long> processes, JvmThreadGroup service) throws IOException {
+  static long nanos(List<Long> processes, JvmThreadGroup group) throws IOException {
     long ticks = 0;
     for (long process : processes) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + process + "/task"))) {
         for (Path thread : (Iterable<Path>) threads::iterator) {
-          ticks += ticks(thread.resolve("stat"), service);
+          ticks += ticks(thread.resolve("stat"), group);
         }
       }
     }
     return ticks * NANOS_PER_TICK;
   }
 
-  private static long ticks(Path thread, JvmThreadGroup service) {
+  private static long ticks(Path thread, JvmThreadGroup group) {
     try {
       String stat = Files.readString(thread);
       String name = stat.substring(stat.indexOf('(') + 1);
-      return service.namePrefixes.stream().anyMatch(name::startsWith) ? ticks(stat) : 0;
+      return group.namePrefixes.stream().anyMatch(name::startsWith) ? ticks(stat) : 0;
     } catch (IOException e) {
       return 0; // The thread has ended.
     }

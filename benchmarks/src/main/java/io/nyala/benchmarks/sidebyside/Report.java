@@ -50,9 +50,11 @@ final class Report {
 
   String text() {
     StringBuilder text = new StringBuilder("## TPC-H side by side\n\n");
-    conditions.forEach(line -> text.append(item(line)));
-    peers.forEach(peer -> text.append(item("**" + peer.name() + "**: " + peer.description())));
-    skippedPeers.forEach((peer, reason) -> text.append(item("left out: " + peer + ", " + reason)));
+    conditions.forEach(line -> text.append(formatListItem(line)));
+    peers.forEach(
+        peer -> text.append(formatListItem("**" + peer.name() + "**: " + peer.description())));
+    skippedPeers.forEach(
+        (peer, reason) -> text.append(formatListItem("left out: " + peer + ", " + reason)));
     appendTargets(text);
     appendSummary(text);
     appendQueries(text);
@@ -72,7 +74,7 @@ final class Report {
   }
 
   /** Formats a Markdown list item, wrapped at 120 characters. */
-  private static String item(String text) {
+  private static String formatListItem(String text) {
     return "- " + text.replaceAll("\\G(?=.{119})(.{1,118}) ", "$1\n  ") + "\n";
   }
 
@@ -167,7 +169,7 @@ final class Report {
     text.append("---:|".repeat(head.size() - 1)).append('\n');
     for (String query : queries) {
       List<String> row = new ArrayList<>(List.of(query));
-      columns.forEach(peer -> row.add(cell(peer, query, Measurement::cpuNanos)));
+      columns.forEach(peer -> row.add(formatCell(peer, query, Measurement::cpuNanos)));
       if (compared) {
         row.add(ratio(nyala.get(), duckdb.get(), query));
       }
@@ -175,16 +177,17 @@ final class Report {
     }
   }
 
-  private static String cell(PeerResult peer, String query, ToLongFunction<Measurement> what) {
-    Double seconds = peer.medianSeconds(query, what);
+  private static String formatCell(
+      PeerResult peer, String query, ToLongFunction<Measurement> metric) {
+    Double seconds = peer.medianSeconds(query, metric);
     return seconds == null ? "–" : String.format(Locale.ROOT, "%.2f", seconds);
   }
 
   private static String ratio(PeerResult peer, PeerResult other, String query) {
-    Double own = peer.medianSeconds(query, Measurement::cpuNanos);
-    Double its = other.medianSeconds(query, Measurement::cpuNanos);
-    return own == null || its == null
+    Double peerSeconds = peer.medianSeconds(query, Measurement::cpuNanos);
+    Double otherSeconds = other.medianSeconds(query, Measurement::cpuNanos);
+    return peerSeconds == null || otherSeconds == null
         ? "–"
-        : String.format(Locale.ROOT, "%.1f", own / Math.max(its, 0.01));
+        : String.format(Locale.ROOT, "%.1f", peerSeconds / Math.max(otherSeconds, 0.01));
   }
 }

@@ -24,14 +24,15 @@ final class RowFetching {
    * Measures one peer.
    *
    * @param table the table to read completely
-   * @param warmUp number of reads before the measurement
+   * @param warmUpFetches number of reads before the measurement
    * @return one row of the Markdown table
    */
-  static String measure(PeerEngine peer, Connector connector, String table, int warmUp, int seconds)
+  static String measure(
+      PeerEngine peer, Connector connector, String table, int warmUpFetches, int seconds)
       throws SQLException, IOException {
     List<Long> own = List.of(ProcessHandle.current().pid());
     try (Connection connection = connector.connect()) {
-      for (int i = 0; i < warmUp; i++) {
+      for (int i = 0; i < warmUpFetches; i++) {
         fetch(connection, table);
       }
       long driver = ProcessCpu.nanos(own);
@@ -58,18 +59,18 @@ final class RowFetching {
 
   private static long fetch(Connection connection, String table) throws SQLException {
     long rows = 0;
-    int seen = 0;
+    int nonNullValues = 0;
     try (Statement statement = connection.createStatement();
         ResultSet result = statement.executeQuery("SELECT * FROM " + table)) {
       int columns = result.getMetaData().getColumnCount();
       while (result.next()) {
         rows++;
         for (int i = 1; i <= columns; i++) {
-          seen += result.getObject(i) == null ? 0 : 1;
+          nonNullValues += result.getObject(i) == null ? 0 : 1;
         }
       }
     }
-    if (rows > 0 && seen == 0) {
+    if (rows > 0 && nonNullValues == 0) {
       throw new SQLException(table + " contains only NULL values");
     }
     return rows;

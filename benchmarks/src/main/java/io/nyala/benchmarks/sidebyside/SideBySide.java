@@ -155,7 +155,7 @@ public final class SideBySide implements Callable<Integer> {
     try (BufferedWriter raw = Files.newBufferedWriter(rawFile)) {
       raw.write("peer,query,run,wall seconds,cpu seconds\n");
       for (String name : peers.equals(List.of("all")) ? allPeers() : peers) {
-        measure(peer(name, settings), queries, settings, raw);
+        measure(createPeer(name, settings), queries, settings, raw);
       }
     }
     List<String> names = queries.stream().map(BenchmarkQuery::name).toList();
@@ -176,7 +176,7 @@ public final class SideBySide implements Callable<Integer> {
     return all;
   }
 
-  private PeerEngine peer(String name, BenchmarkSettings settings) {
+  private PeerEngine createPeer(String name, BenchmarkSettings settings) {
     Progress progress =
         (what, took) ->
             printProgress(
@@ -202,8 +202,8 @@ public final class SideBySide implements Callable<Integer> {
       PeerEngine peer, List<BenchmarkQuery> queries, BenchmarkSettings settings, BufferedWriter raw)
       throws Exception {
     printProgress(peer.name() + ": starting");
-    Thread interruption = new Thread(() -> closeQuietly(peer));
-    Runtime.getRuntime().addShutdownHook(interruption);
+    Thread shutdownHook = new Thread(() -> closeQuietly(peer));
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     try (peer) {
       peer.start();
       printProgress(peer.name() + ": " + peer.description());
@@ -234,7 +234,7 @@ public final class SideBySide implements Callable<Integer> {
       printProgress(peer.name() + ": left out, " + e.getMessage());
       skippedPeers.put(peer.name(), String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
     } finally {
-      Runtime.getRuntime().removeShutdownHook(interruption);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }
   }
 
@@ -278,14 +278,14 @@ public final class SideBySide implements Callable<Integer> {
           result.add(query.name(), measured);
         }
         if (answer != null) {
-          check(answer, query, settings, peer, result);
+          checkAnswer(answer, query, settings, peer, result);
         }
       } catch (Exception e) {
         fail(peer, query, String.valueOf(e.getMessage()).lines().findFirst().orElse(""), result);
       }
     }
     if (run == 0) {
-      result.firstRun(cpu);
+      result.setFirstRunCpuSeconds(cpu);
     }
     String kind = run == 0 ? "checked" : run <= warmUpRuns ? "warm-up" : "measured";
     printProgress(
@@ -310,7 +310,7 @@ public final class SideBySide implements Callable<Integer> {
     return new Measurement(wall, ProcessCpu.nanos(processes) - cpu);
   }
 
-  private static void check(
+  private static void checkAnswer(
       Path answer,
       BenchmarkQuery query,
       BenchmarkSettings settings,

@@ -64,7 +64,7 @@ final class SparkPeer implements PeerEngine {
       throw new UnavailablePeerException(
           "it reads the files that Nyala wrote: run with nyala among the peers once");
     }
-    Path jars = jars();
+    Path jars = downloadJarsIfMissing();
     List<String> command = new ArrayList<>();
     command.add(BenchmarkSettings.javaCommand().toString());
     command.add("-Xmx" + settings.heap());
@@ -82,7 +82,8 @@ final class SparkPeer implements PeerEngine {
   }
 
   /** Returns the directory with Spark's jars. Downloads them on first use. */
-  private Path jars() throws IOException, InterruptedException, UnavailablePeerException {
+  private Path downloadJarsIfMissing()
+      throws IOException, InterruptedException, UnavailablePeerException {
     Path jars = settings.directory().resolve("spark-" + settings.version("spark"));
     if (Files.isDirectory(jars)) {
       return jars;

@@ -56,21 +56,21 @@ final class HttpCredentials {
    */
   Map<String, String> headers() throws TTransportException {
     if (authentication.equals("kerberos")) {
-      return header("Negotiate " + Base64.getEncoder().encodeToString(kerberosToken()));
+      return header("Negotiate " + Base64.getEncoder().encodeToString(createKerberosToken()));
     }
     if (authentication.equals("password")) {
       String pair = options.user() + ":" + options.password();
       return header(
           "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
     }
-    return authentication.equals("jwt") ? header("Bearer " + token()) : Map.of();
+    return authentication.equals("jwt") ? header("Bearer " + readWebToken()) : Map.of();
   }
 
   private static Map<String, String> header(String value) {
     return Map.of("Authorization", value);
   }
 
-  private String token() throws TTransportException {
+  private String readWebToken() throws TTransportException {
     String file = options.tokenFile();
     if (file == null) {
       return options.token();
@@ -83,11 +83,12 @@ final class HttpCredentials {
   }
 
   @SuppressWarnings("removal")
-  private byte[] kerberosToken() throws TTransportException {
+  private byte[] createKerberosToken() throws TTransportException {
     try {
       Subject subject = KerberosCredentials.logIn(options);
       String server = options.serverPrincipal();
-      return Subject.doAs(subject, (PrivilegedExceptionAction<byte[]>) () -> kerberosToken(server));
+      return Subject.doAs(
+          subject, (PrivilegedExceptionAction<byte[]>) () -> createKerberosToken(server));
     } catch (PrivilegedActionException | SQLException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new TTransportException(
@@ -102,7 +103,7 @@ final class HttpCredentials {
    * Gets a Kerberos token without mutual authentication. The server refuses HTTP tokens that
    * request mutual authentication for the service principal of its SASL port.
    */
-  private static byte[] kerberosToken(String server) throws GSSException {
+  private static byte[] createKerberosToken(String server) throws GSSException {
     GSSManager manager = GSSManager.getInstance();
     Oid mechanism = new Oid(KERBEROS_OID);
     GSSContext context =

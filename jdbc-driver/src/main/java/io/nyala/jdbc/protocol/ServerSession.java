@@ -74,9 +74,9 @@ public interface ServerSession extends AutoCloseable {
    * @param timeoutSeconds 0 for no timeout
    * @param firstRows maximum number of rows that the answer may contain; 0 always keeps the
    *     operation open
-   * @param start a new object that identifies this execution in calls of {@link #cancelStart}
+   * @param executionId a new object that identifies this execution in calls of {@link #cancelStart}
    */
-  StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object start)
+  StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object executionId)
       throws SQLException;
 
   /** Runs a metadata call and waits until it has finished. */
@@ -106,7 +106,7 @@ public interface ServerSession extends AutoCloseable {
    * Cancels a statement while {@link #execute} still waits for the server's reply. Does nothing if
    * the reply has arrived, or if the request was not sent.
    */
-  void cancelStart(Object start) throws SQLException;
+  void cancelStart(Object executionId) throws SQLException;
 
   void close(Operation operation) throws SQLException;
 

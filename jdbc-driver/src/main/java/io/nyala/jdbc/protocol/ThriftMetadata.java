@@ -73,23 +73,23 @@ final class ThriftMetadata {
         TGetTypeInfoResp typeInfo = client.GetTypeInfo(new TGetTypeInfoReq(session));
         return new StartedMetadataCall(typeInfo.getStatus(), typeInfo.getOperationHandle());
       case SCHEMAS:
-        return schemas(arguments);
+        return startGetSchemas(arguments);
       case TABLES:
-        return tables(arguments, types);
+        return startGetTables(arguments, types);
       case COLUMNS:
-        return columns(arguments);
+        return startGetColumns(arguments);
       case FUNCTIONS:
-        return functions(arguments);
+        return startGetFunctions(arguments);
       case PRIMARY_KEYS:
-        return primaryKeys(arguments);
+        return startGetPrimaryKeys(arguments);
       case CROSS_REFERENCE:
-        return crossReference(arguments);
+        return startGetCrossReference(arguments);
       default:
         throw new IllegalArgumentException(call.toString());
     }
   }
 
-  private StartedMetadataCall schemas(List<String> arguments) throws TException {
+  private StartedMetadataCall startGetSchemas(List<String> arguments) throws TException {
     TGetSchemasReq request = new TGetSchemasReq(session);
     request.setCatalogName(arguments.get(0));
     request.setSchemaName(arguments.get(1));
@@ -97,7 +97,8 @@ final class ThriftMetadata {
     return new StartedMetadataCall(response.getStatus(), response.getOperationHandle());
   }
 
-  private StartedMetadataCall tables(List<String> arguments, List<String> types) throws TException {
+  private StartedMetadataCall startGetTables(List<String> arguments, List<String> types)
+      throws TException {
     TGetTablesReq request = new TGetTablesReq(session);
     request.setCatalogName(arguments.get(0));
     request.setSchemaName(arguments.get(1));
@@ -109,7 +110,7 @@ final class ThriftMetadata {
     return new StartedMetadataCall(response.getStatus(), response.getOperationHandle());
   }
 
-  private StartedMetadataCall columns(List<String> arguments) throws TException {
+  private StartedMetadataCall startGetColumns(List<String> arguments) throws TException {
     TGetColumnsReq request = new TGetColumnsReq(session);
     request.setCatalogName(arguments.get(0));
     request.setSchemaName(arguments.get(1));
@@ -119,7 +120,7 @@ final class ThriftMetadata {
     return new StartedMetadataCall(response.getStatus(), response.getOperationHandle());
   }
 
-  private StartedMetadataCall functions(List<String> arguments) throws TException {
+  private StartedMetadataCall startGetFunctions(List<String> arguments) throws TException {
     String pattern = arguments.get(2) == null ? "%" : arguments.get(2);
     TGetFunctionsReq request = new TGetFunctionsReq(session, pattern);
     request.setCatalogName(arguments.get(0));
@@ -128,7 +129,7 @@ final class ThriftMetadata {
     return new StartedMetadataCall(response.getStatus(), response.getOperationHandle());
   }
 
-  private StartedMetadataCall primaryKeys(List<String> arguments) throws TException {
+  private StartedMetadataCall startGetPrimaryKeys(List<String> arguments) throws TException {
     TGetPrimaryKeysReq request = new TGetPrimaryKeysReq(session);
     request.setCatalogName(arguments.get(0));
     request.setSchemaName(arguments.get(1));
@@ -137,7 +138,7 @@ final class ThriftMetadata {
     return new StartedMetadataCall(response.getStatus(), response.getOperationHandle());
   }
 
-  private StartedMetadataCall crossReference(List<String> arguments) throws TException {
+  private StartedMetadataCall startGetCrossReference(List<String> arguments) throws TException {
     TGetCrossReferenceReq request = new TGetCrossReferenceReq(session);
     request.setParentCatalogName(arguments.get(0));
     request.setParentSchemaName(arguments.get(1));

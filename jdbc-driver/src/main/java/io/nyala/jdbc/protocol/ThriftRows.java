@@ -19,7 +19,7 @@ final class ThriftRows {
         && description.getTypeDesc().getTypes().get(0).isSetPrimitiveEntry()) {
       entry = description.getTypeDesc().getTypes().get(0).getPrimitiveEntry();
     }
-    JdbcType type = entry == null ? JdbcType.STRING : type(entry.getType());
+    JdbcType type = entry == null ? JdbcType.STRING : toJdbcType(entry.getType());
     int precision = type == JdbcType.DECIMAL ? qualifier(entry, "precision") : 0;
     int length = qualifier(entry, "characterMaximumLength");
     return new ColumnInfo(
@@ -35,7 +35,7 @@ final class ThriftRows {
   }
 
   @SuppressWarnings("StatementSwitchToExpressionSwitch") // the driver supports Java 11
-  private static JdbcType type(TTypeId id) {
+  private static JdbcType toJdbcType(TTypeId id) {
     switch (id) {
       case BOOLEAN_TYPE:
         return JdbcType.BOOLEAN;
@@ -100,7 +100,7 @@ final class ThriftRows {
   }
 
   /** Returns the strings of the first column; empty if there is none. */
-  static List<String> firstTexts(TRowSet rows) {
+  static List<String> firstColumnStrings(TRowSet rows) {
     if (rows == null || rows.getColumns() == null || rows.getColumns().isEmpty()) {
       return List.of();
     }

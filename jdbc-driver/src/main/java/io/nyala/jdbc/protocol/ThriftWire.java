@@ -100,7 +100,7 @@ public final class ThriftWire implements ServerSession {
    * Identifies the statement whose execute request still waits for a reply; null if there is none.
    * Guarded by {@link #startLock}.
    */
-  private Object unansweredStart;
+  private Object pendingExecutionId;
 
   private final ConnectionOptions options;
   private final MessageTransport link;
@@ -214,7 +214,7 @@ public final class ThriftWire implements ServerSession {
   }
 
   @Override
-  public StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object start)
+  public StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object executionId)
       throws SQLException {
     TExecuteStatementReq request = new TExecuteStatementReq(session, sql);
     request.setRunAsync(true);
@@ -222,29 +222,30 @@ public final class ThriftWire implements ServerSession {
     if (firstRows > 0
         && link.supportsPipelining()
         && configuration.containsKey(CombinedCalls.CAPABILITY)) {
-      return toStartedStatement(callCancellably(start, client -> combined.run(request, firstRows)));
+      return toStartedStatement(
+          callCancellably(executionId, client -> combined.run(request, firstRows)));
     }
     TExecuteStatementResp response =
-        callCancellably(start, client -> client.ExecuteStatement(request));
+        callCancellably(executionId, client -> client.ExecuteStatement(request));
     requireSuccess(response.getStatus());
     return StartedStatement.of(new Handle(response.getOperationHandle()));
   }
 
-  private <T> T callCancellably(Object start, Call<T> call) throws SQLException {
+  private <T> T callCancellably(Object executionId, Call<T> call) throws SQLException {
     return call(
         client -> {
-          setUnansweredStart(start);
+          setPendingExecutionId(executionId);
           try {
             return call.run(client);
           } finally {
-            setUnansweredStart(null);
+            setPendingExecutionId(null);
           }
         });
   }
 
-  private void setUnansweredStart(Object start) {
+  private void setPendingExecutionId(Object executionId) {
     synchronized (startLock) {
-      unansweredStart = start;
+      pendingExecutionId = executionId;
     }
   }
 
@@ -287,16 +288,16 @@ public final class ThriftWire implements ServerSession {
     boolean hasResultSet =
         response.isSetHasResultSet() ? response.isHasResultSet() : handle.isHasResultSet();
     long count = response.isSetNumModifiedRows() ? response.getNumModifiedRows() : -1;
-    State state = state(response);
-    return new Status(state, hasResultSet, count, failure(state, response));
+    State state = toState(response);
+    return new Status(state, hasResultSet, count, toFailure(state, response));
   }
 
-  private static State state(TGetOperationStatusResp response) {
+  private static State toState(TGetOperationStatusResp response) {
     TOperationState state = response.getOperationState();
     return state == null ? State.RUNNING : STATES.getOrDefault(state, State.RUNNING);
   }
 
-  private static SQLException failure(State state, TGetOperationStatusResp response) {
+  private static SQLException toFailure(State state, TGetOperationStatusResp response) {
     String message = response.getErrorMessage();
     String sqlState = response.getSqlState();
     int code = response.getErrorCode();
@@ -317,8 +318,8 @@ public final class ThriftWire implements ServerSession {
     return state == State.CLOSED ? new SQLException("The statement was closed", "HY010") : null;
   }
 
-  private static String orDefault(String given, String otherwise) {
-    return given == null ? otherwise : given;
+  private static String orDefault(String value, String defaultValue) {
+    return value == null ? defaultValue : value;
   }
 
   @Override
@@ -356,7 +357,7 @@ public final class ThriftWire implements ServerSession {
     request.setFetchType(LOG_FETCH_TYPE);
     TFetchResultsResp response = call(client -> client.FetchResults(request));
     requireSuccess(response.getStatus());
-    return ThriftRows.firstTexts(response.getResults());
+    return ThriftRows.firstColumnStrings(response.getResults());
   }
 
   @Override
@@ -381,11 +382,11 @@ public final class ThriftWire implements ServerSession {
       }
       return;
     }
-    ThriftWire messenger = open(options, CANCEL_DATABASE);
+    ThriftWire cancelConnection = open(options, CANCEL_DATABASE);
     try {
-      requireSuccess(messenger.call(client -> client.CancelOperation(request)).getStatus());
+      requireSuccess(cancelConnection.call(client -> client.CancelOperation(request)).getStatus());
     } finally {
-      messenger.close();
+      cancelConnection.close();
     }
   }
 
@@ -395,19 +396,20 @@ public final class ThriftWire implements ServerSession {
    * request.
    */
   @Override
-  public void cancelStart(Object start) throws SQLException {
+  public void cancelStart(Object executionId) throws SQLException {
     TOperationHandle started =
         new TOperationHandle(session.getSessionId(), TOperationType.EXECUTE_STATEMENT, false);
-    ThriftWire messenger = open(options, CANCEL_DATABASE);
+    ThriftWire cancelConnection = open(options, CANCEL_DATABASE);
     try {
       synchronized (startLock) {
-        if (unansweredStart == start) {
+        if (pendingExecutionId == executionId) {
           TCancelOperationResp unused =
-              messenger.call(client -> client.CancelOperation(new TCancelOperationReq(started)));
+              cancelConnection.call(
+                  client -> client.CancelOperation(new TCancelOperationReq(started)));
         }
       }
     } finally {
-      messenger.close();
+      cancelConnection.close();
     }
   }
 
@@ -431,13 +433,13 @@ public final class ThriftWire implements ServerSession {
   @Override
   public String[] serverInfo() throws SQLException {
     return new String[] {
-      info(TGetInfoType.CLI_DBMS_NAME),
-      info(TGetInfoType.CLI_DBMS_VER),
-      info(TGetInfoType.CLI_ODBC_KEYWORDS)
+      fetchInfo(TGetInfoType.CLI_DBMS_NAME),
+      fetchInfo(TGetInfoType.CLI_DBMS_VER),
+      fetchInfo(TGetInfoType.CLI_ODBC_KEYWORDS)
     };
   }
 
-  private String info(TGetInfoType type) throws SQLException {
+  private String fetchInfo(TGetInfoType type) throws SQLException {
     TGetInfoResp response = call(client -> client.GetInfo(new TGetInfoReq(session, type)));
     requireSuccess(response.getStatus());
     return response.getInfoValue().getStringValue();
@@ -454,7 +456,7 @@ public final class ThriftWire implements ServerSession {
       if (timeoutMillis > 0) {
         link.setTimeout(timeoutMillis);
       }
-      info(TGetInfoType.CLI_DBMS_NAME);
+      fetchInfo(TGetInfoType.CLI_DBMS_NAME);
       link.setTimeout(before);
       return true;
     } catch (SQLException | SocketException e) {

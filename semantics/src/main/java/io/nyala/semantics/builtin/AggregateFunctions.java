@@ -74,17 +74,18 @@ final class AggregateFunctions {
         .types(AggregateFunctions::histogramSignature);
   }
 
-  private static Signature collectSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0).kind() == TypeKind.VOID ? DataType.STRING : actual.get(0);
+  private static Signature collectSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type =
+        argumentTypes.get(0).kind() == TypeKind.VOID ? DataType.STRING : argumentTypes.get(0);
     DataType array = new DataType.ArrayType(type);
     return new Signature(List.of(type), array, List.of(array));
   }
 
-  private static Signature histogramSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    if (!actual.get(0).isNumeric() || !actual.get(1).isInteger()) {
-      throw Arguments.wrongTypes(name, actual, name + "(number, int)");
+  private static Signature histogramSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    if (!argumentTypes.get(0).isNumeric() || !argumentTypes.get(1).isInteger()) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(number, int)");
     }
     DataType bins =
         new DataType.ArrayType(
@@ -114,16 +115,16 @@ final class AggregateFunctions {
         .aggregate(
             "percentile", "percentile(a, p) - the percentile p (0 to 1) of integers, interpolated")
         .note("Exact, but keeps all different values of a group in memory. See percentile_approx.")
-        .types((name, actual) -> percentileSignature(name, actual, true));
+        .types((name, argumentTypes) -> percentileSignature(name, argumentTypes, true));
     table
         .aggregate(
             "percentile_cont", "percentile_cont(a, p) - the percentile p (0 to 1), interpolated")
-        .types((name, actual) -> percentileSignature(name, actual, false));
+        .types((name, argumentTypes) -> percentileSignature(name, argumentTypes, false));
     table
         .aggregate(
             "percentile_disc",
             "percentile_disc(a, p) - the percentile p (0 to 1), always one of the values")
-        .types((name, actual) -> percentileSignature(name, actual, false));
+        .types((name, argumentTypes) -> percentileSignature(name, argumentTypes, false));
     table
         .aggregate(
             "percentile_approx",
@@ -160,11 +161,11 @@ final class AggregateFunctions {
         .types(AggregateFunctions::bivariateSignature);
   }
 
-  private static Signature bivariateSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    for (DataType type : actual) {
+  private static Signature bivariateSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    for (DataType type : argumentTypes) {
       if (!type.isNumeric()) {
-        throw Arguments.wrongTypes(name, actual, name + "(number, number)");
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(number, number)");
       }
     }
     DataType real = DataType.DOUBLE;
@@ -175,51 +176,55 @@ final class AggregateFunctions {
   }
 
   private static Signature percentileSignature(
-      String name, List<DataType> actual, boolean integers) {
-    Arguments.count(name, actual, 2, 2);
-    DataType type = actual.get(0);
-    DataType share = actual.get(1);
-    boolean fits = integers ? type.isInteger() : type.isNumeric();
+      String name, List<DataType> argumentTypes, boolean integersOnly) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType type = argumentTypes.get(0);
+    DataType share = argumentTypes.get(1);
+    boolean fits = integersOnly ? type.isInteger() : type.isNumeric();
     if (!fits && type.kind() != TypeKind.VOID || !isFractionType(share)) {
       throw Arguments.wrongTypes(
-          name, actual, name + (integers ? "(bigint, double)" : "(double, double)"));
+          name, argumentTypes, name + (integersOnly ? "(bigint, double)" : "(double, double)"));
     }
     return new Signature(
-        List.of(integers ? DataType.BIGINT : DataType.DOUBLE, percentileResultType(share)),
+        List.of(integersOnly ? DataType.BIGINT : DataType.DOUBLE, percentileResultType(share)),
         percentileResultType(share),
         List.of(DataType.BINARY));
   }
 
-  private static Signature approximatePercentileSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 3);
-    DataType share = actual.get(1);
-    boolean binsFit = actual.size() == 2 || actual.get(2).isInteger();
-    if (!actual.get(0).isNumeric() || !isFractionType(share) || share.isInteger() || !binsFit) {
+  private static Signature approximatePercentileSignature(
+      String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 3);
+    DataType share = argumentTypes.get(1);
+    boolean binsFit = argumentTypes.size() == 2 || argumentTypes.get(2).isInteger();
+    if (!argumentTypes.get(0).isNumeric()
+        || !isFractionType(share)
+        || share.isInteger()
+        || !binsFit) {
       throw Arguments.wrongTypes(
-          name, actual, name + "(number, double)  " + name + "(number, double, int)");
+          name, argumentTypes, name + "(number, double)  " + name + "(number, double, int)");
     }
     List<DataType> parameters =
         new ArrayList<>(List.of(DataType.DOUBLE, percentileResultType(share)));
-    if (actual.size() == 3) {
+    if (argumentTypes.size() == 3) {
       parameters.add(DataType.INT);
     }
     return new Signature(parameters, percentileResultType(share), List.of(DataType.BINARY));
   }
 
-  private static Signature approximateDistinctSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    if (actual.get(0).kind() == TypeKind.UNSUPPORTED) {
-      throw Arguments.wrongTypes(name, actual, name + "(primitive type)");
+  private static Signature approximateDistinctSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    if (argumentTypes.get(0).kind() == TypeKind.UNSUPPORTED) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(primitive type)");
     }
-    return new Signature(actual, DataType.BIGINT, List.of(DataType.BINARY));
+    return new Signature(argumentTypes, DataType.BIGINT, List.of(DataType.BINARY));
   }
 
-  private static Signature countSignature(String name, List<DataType> actual) {
-    return new Signature(actual, DataType.BIGINT, List.of(DataType.BIGINT));
+  private static Signature countSignature(String name, List<DataType> argumentTypes) {
+    return new Signature(argumentTypes, DataType.BIGINT, List.of(DataType.BIGINT));
   }
 
-  private static Signature sumSignature(String name, List<DataType> actual) {
-    DataType argument = numericArgumentType(name, actual);
+  private static Signature sumSignature(String name, List<DataType> argumentTypes) {
+    DataType argument = numericArgumentType(name, argumentTypes);
     DataType result =
         argument.isInteger()
             ? DataType.BIGINT
@@ -228,8 +233,8 @@ final class AggregateFunctions {
     return new Signature(List.of(parameter), result, List.of(result));
   }
 
-  private static Signature averageSignature(String name, List<DataType> actual) {
-    DataType argument = numericArgumentType(name, actual);
+  private static Signature averageSignature(String name, List<DataType> argumentTypes) {
+    DataType argument = numericArgumentType(name, argumentTypes);
     if (argument instanceof DecimalType decimal) {
       return new Signature(
           List.of(decimal),
@@ -240,18 +245,18 @@ final class AggregateFunctions {
         List.of(DataType.DOUBLE), DataType.DOUBLE, List.of(DataType.DOUBLE, DataType.BIGINT));
   }
 
-  private static Signature minOrMaxSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  private static Signature minOrMaxSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     if (type.kind() == TypeKind.UNSUPPORTED) {
-      throw Arguments.wrongTypes(name, actual, name + "(comparable type)");
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(comparable type)");
     }
     if (hasMap(type)) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
           "Cannot support comparison of map<> type or complex type containing map<>.");
     }
-    return new Signature(actual, type, actual);
+    return new Signature(argumentTypes, type, argumentTypes);
   }
 
   private static boolean hasMap(DataType type) {
@@ -259,22 +264,22 @@ final class AggregateFunctions {
         || type.children().stream().anyMatch(AggregateFunctions::hasMap);
   }
 
-  private static Signature varianceSignature(String name, List<DataType> actual) {
-    numericArgumentType(name, actual);
+  private static Signature varianceSignature(String name, List<DataType> argumentTypes) {
+    numericArgumentType(name, argumentTypes);
     return new Signature(
         List.of(DataType.DOUBLE),
         DataType.DOUBLE,
         List.of(DataType.BIGINT, DataType.DOUBLE, DataType.DOUBLE));
   }
 
-  private static DataType numericArgumentType(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  private static DataType numericArgumentType(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     if (type.isCharacter() || type.kind() == TypeKind.VOID) {
       return DataType.DOUBLE;
     }
     if (!type.isNumeric()) {
-      throw Arguments.wrongTypes(name, actual, name + "(number)  " + name + "(string)");
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(number)  " + name + "(string)");
     }
     return type;
   }

@@ -32,11 +32,13 @@ final class ArithmeticTypes {
    * {@code price * 2} is decimal(12,2), as if 2 were decimal(1,0).
    */
   static ConstantSignatureRule withLiteralsAsDecimals(SignatureRule rule) {
-    return (name, actual, constants) -> {
-      List<DataType> fitted = new ArrayList<>(actual);
-      for (int i = 0; i < 2 && actual.size() == 2; i++) {
-        boolean beside = actual.get(1 - i).kind() == TypeKind.DECIMAL;
-        if (beside && actual.get(i).isInteger() && constants.get(i) instanceof Long number) {
+    return (name, argumentTypes, constants) -> {
+      List<DataType> fitted = new ArrayList<>(argumentTypes);
+      for (int i = 0; i < 2 && argumentTypes.size() == 2; i++) {
+        boolean otherIsDecimal = argumentTypes.get(1 - i).kind() == TypeKind.DECIMAL;
+        if (otherIsDecimal
+            && argumentTypes.get(i).isInteger()
+            && constants.get(i) instanceof Long number) {
           fitted.set(i, DecimalTypes.ofNumber(number));
         }
       }
@@ -44,56 +46,56 @@ final class ArithmeticTypes {
     };
   }
 
-  static Signature plus(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    DataType a = actual.get(0);
-    DataType b = actual.get(1);
+  static Signature plus(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType a = argumentTypes.get(0);
+    DataType b = argumentTypes.get(1);
     if (isTemporal(a) || isTemporal(b)) {
       DataType result = temporalSumType(a, b);
       if (result == null) {
         result = temporalSumType(b, a);
       }
-      return temporalSignature(name, actual, result);
+      return temporalSignature(name, argumentTypes, result);
     }
-    return numericSignature(name, actual, DecimalTypes::plus);
+    return numericSignature(name, argumentTypes, DecimalTypes::plus);
   }
 
-  static Signature minus(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    DataType a = actual.get(0);
-    DataType b = actual.get(1);
+  static Signature minus(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType a = argumentTypes.get(0);
+    DataType b = argumentTypes.get(1);
     if (isTemporal(a) || isTemporal(b)) {
       boolean dates = isDateOrTimestamp(a) && isDateOrTimestamp(b);
       return temporalSignature(
-          name, actual, dates ? DataType.INTERVAL_DAY_TIME : temporalSumType(a, b));
+          name, argumentTypes, dates ? DataType.INTERVAL_DAY_TIME : temporalSumType(a, b));
     }
-    return numericSignature(name, actual, DecimalTypes::plus);
+    return numericSignature(name, argumentTypes, DecimalTypes::plus);
   }
 
-  static Signature times(String name, List<DataType> actual) {
-    return numericSignature(name, actual, DecimalTypes::times);
+  static Signature times(String name, List<DataType> argumentTypes) {
+    return numericSignature(name, argumentTypes, DecimalTypes::times);
   }
 
-  static Signature divide(String name, List<DataType> actual) {
-    Signature common = numericSignature(name, actual, DecimalTypes::divide);
+  static Signature divide(String name, List<DataType> argumentTypes) {
+    Signature common = numericSignature(name, argumentTypes, DecimalTypes::divide);
     return common.returnType().kind() == TypeKind.DECIMAL
         ? common
         : Signature.scalar(List.of(DataType.DOUBLE, DataType.DOUBLE), DataType.DOUBLE);
   }
 
-  static Signature modulo(String name, List<DataType> actual) {
-    return numericSignature(name, actual, DecimalTypes::modulo);
+  static Signature modulo(String name, List<DataType> argumentTypes) {
+    return numericSignature(name, argumentTypes, DecimalTypes::modulo);
   }
 
-  static Signature positiveModulo(String name, List<DataType> actual) {
-    return numericSignature(name, actual, DecimalTypes::union);
+  static Signature positiveModulo(String name, List<DataType> argumentTypes) {
+    return numericSignature(name, argumentTypes, DecimalTypes::union);
   }
 
-  static Signature integerDivide(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    for (DataType type : actual) {
+  static Signature integerDivide(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    for (DataType type : argumentTypes) {
       if (!type.isInteger() && type.kind() != TypeKind.VOID) {
-        throw Arguments.wrongTypes(name, actual, name + "(bigint, bigint)");
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(bigint, bigint)");
       }
     }
     return Signature.scalar(List.of(DataType.BIGINT, DataType.BIGINT), DataType.BIGINT);
@@ -103,35 +105,36 @@ final class ArithmeticTypes {
    * Returns the signature of a unary plus. As in Hive, a string operand stays a string, whereas a
    * unary minus converts it to a number.
    */
-  static Signature unaryPlus(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  static Signature unaryPlus(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     return type.isCharacter()
         ? Signature.scalar(List.of(type), type)
-        : unarySignature(name, actual);
+        : unarySignature(name, argumentTypes);
   }
 
-  static Signature unarySignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  static Signature unarySignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     if (type.isCharacter() || type.kind() == TypeKind.VOID) {
       type = DataType.DOUBLE;
     }
     if (!type.isNumeric()
         && type.kind() != TypeKind.INTERVAL_DAY_TIME
         && type.kind() != TypeKind.INTERVAL_YEAR_MONTH) {
-      throw Arguments.wrongTypes(name, actual, name + "(number)  " + name + "(interval)");
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(number)  " + name + "(interval)");
     }
     return Signature.scalar(List.of(type), type);
   }
 
-  static Signature bitwise(String name, List<DataType> actual) {
+  static Signature bitwise(String name, List<DataType> argumentTypes) {
     int count = name.equals("~") ? 1 : 2;
-    Arguments.count(name, actual, count, count);
+    Arguments.count(name, argumentTypes, count, count);
     DataType result = DataType.TINYINT;
-    for (DataType type : actual) {
+    for (DataType type : argumentTypes) {
       if (!type.isInteger() && type.kind() != TypeKind.VOID) {
-        throw Arguments.wrongTypes(name, actual, name + " of tinyint, smallint, int, bigint");
+        throw Arguments.wrongTypes(
+            name, argumentTypes, name + " of tinyint, smallint, int, bigint");
       }
       if (type.isInteger()) {
         result = TypeCoercion.numericType(result, type);
@@ -140,19 +143,19 @@ final class ArithmeticTypes {
     return Signature.scalar(List.copyOf(java.util.Collections.nCopies(count, result)), result);
   }
 
-  static Signature shift(String name, List<DataType> actual) {
+  static Signature shift(String name, List<DataType> argumentTypes) {
     return Arguments.overloads(
             List.of(
                 Signature.scalar(List.of(DataType.INT, DataType.INT), DataType.INT),
                 Signature.scalar(List.of(DataType.BIGINT, DataType.INT), DataType.BIGINT)))
-        .resolve(name, actual);
+        .resolve(name, argumentTypes);
   }
 
   private static Signature numericSignature(
-      String name, List<DataType> actual, BinaryOperator<DecimalType> decimals) {
-    Arguments.count(name, actual, 2, 2);
-    DataType a = numericOperandType(name, actual, 0);
-    DataType b = numericOperandType(name, actual, 1);
+      String name, List<DataType> argumentTypes, BinaryOperator<DecimalType> decimals) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType a = numericOperandType(name, argumentTypes, 0);
+    DataType b = numericOperandType(name, argumentTypes, 1);
     DataType common = TypeCoercion.numericType(a, b);
     if (common.kind() == TypeKind.DECIMAL) {
       DecimalType x = DecimalTypes.of(a);
@@ -162,8 +165,8 @@ final class ArithmeticTypes {
     return Signature.scalar(List.of(common, common), common);
   }
 
-  private static DataType numericOperandType(String name, List<DataType> actual, int index) {
-    DataType type = actual.get(index);
+  private static DataType numericOperandType(String name, List<DataType> argumentTypes, int index) {
+    DataType type = argumentTypes.get(index);
     if (type.isNumeric()) {
       return type;
     }
@@ -171,10 +174,10 @@ final class ArithmeticTypes {
       return DataType.DOUBLE;
     }
     if (type.kind() == TypeKind.VOID) {
-      DataType other = actual.get(1 - index);
+      DataType other = argumentTypes.get(1 - index);
       return other.isNumeric() && other.kind() != TypeKind.DECIMAL ? other : DataType.DOUBLE;
     }
-    throw Arguments.wrongTypes(name, actual, EXPECTED_OPERANDS);
+    throw Arguments.wrongTypes(name, argumentTypes, EXPECTED_OPERANDS);
   }
 
   private static boolean isDateOrTimestamp(DataType type) {
@@ -202,12 +205,14 @@ final class ArithmeticTypes {
   }
 
   private static Signature temporalSignature(
-      String name, List<DataType> actual, @org.jspecify.annotations.Nullable DataType result) {
+      String name,
+      List<DataType> argumentTypes,
+      @org.jspecify.annotations.Nullable DataType result) {
     if (result == null) {
-      throw Arguments.wrongTypes(name, actual, EXPECTED_OPERANDS);
+      throw Arguments.wrongTypes(name, argumentTypes, EXPECTED_OPERANDS);
     }
     List<DataType> parameters =
-        actual.stream().map(type -> type.isInteger() ? DataType.INT : type).toList();
+        argumentTypes.stream().map(type -> type.isInteger() ? DataType.INT : type).toList();
     return Signature.scalar(parameters, result);
   }
 

@@ -37,22 +37,22 @@ final class ArrayFunctions {
     addTupleFunctions(t);
     t.scalar("map_keys", "map_keys(m) - the keys of a map")
         .leakproof()
-        .types((name, actual) -> mapToArraySignature(name, actual, 0))
+        .types((name, argumentTypes) -> mapToArraySignature(name, argumentTypes, 0))
         .columns(ElementKernels::keys);
     t.scalar("map_values", "map_values(m) - the values of a map")
         .leakproof()
-        .types((name, actual) -> mapToArraySignature(name, actual, 1))
+        .types((name, argumentTypes) -> mapToArraySignature(name, argumentTypes, 1))
         .columns(ElementKernels::values);
   }
 
   private static void addElementFunctions(FunctionTable t) {
     t.scalar("array_contains", "array_contains(a, x) - true if an element of the array equals x")
         .leakproof()
-        .types((name, actual) -> arrayAndElementSignature(name, actual, BOOLEAN))
+        .types((name, argumentTypes) -> arrayAndElementSignature(name, argumentTypes, BOOLEAN))
         .columns(ElementKernels::contains);
     t.scalar("array_remove", "array_remove(a, x) - the array without the elements that equal x")
         .leakproof()
-        .types((name, actual) -> arrayAndElementSignature(name, actual, null))
+        .types((name, argumentTypes) -> arrayAndElementSignature(name, argumentTypes, null))
         .columns(ElementKernels::remove);
     t.scalar("array_min", "array_min(a) - the least element that is not NULL")
         .leakproof()
@@ -68,11 +68,11 @@ final class ArrayFunctions {
             "The first element has number 0. The result is shorter if the array ends earlier,"
                 + " and NULL if n or m is negative.")
         .types(
-            (name, actual) -> {
-              Arguments.count(name, actual, 3, 3);
-              ArrayType array = arrayArgument(name, actual, 0);
-              if (!actual.get(1).isInteger() || !actual.get(2).isInteger()) {
-                throw Arguments.wrongTypes(name, actual, name + "(array<T>, int, int)");
+            (name, argumentTypes) -> {
+              Arguments.count(name, argumentTypes, 3, 3);
+              ArrayType array = arrayArgument(name, argumentTypes, 0);
+              if (!argumentTypes.get(1).isInteger() || !argumentTypes.get(2).isInteger()) {
+                throw Arguments.wrongTypes(name, argumentTypes, name + "(array<T>, int, int)");
               }
               return Signature.scalar(List.of(array, BIGINT, BIGINT), array);
             })
@@ -120,12 +120,14 @@ final class ArrayFunctions {
         .leakproof()
         .note("NULL elements are left out unless a text for them is given.")
         .types(
-            (name, actual) -> {
-              Arguments.count(name, actual, 2, 3);
-              arrayArgument(name, actual, 0);
+            (name, argumentTypes) -> {
+              Arguments.count(name, argumentTypes, 2, 3);
+              arrayArgument(name, argumentTypes, 0);
               List<DataType> parameters = new ArrayList<>(List.of(new ArrayType(STRING)));
-              actual.subList(1, actual.size()).forEach(type -> parameters.add(STRING));
-              return convertedSignature(name, actual, parameters, STRING);
+              argumentTypes
+                  .subList(1, argumentTypes.size())
+                  .forEach(type -> parameters.add(STRING));
+              return convertedSignature(name, argumentTypes, parameters, STRING);
             })
         .columns(ElementKernels::join);
     t.scalar(
@@ -164,38 +166,38 @@ final class ArrayFunctions {
         .columnsPerSite(TuplePartKernels::url);
   }
 
-  private static Signature stringsToArraySignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, Integer.MAX_VALUE);
-    for (DataType type : actual) {
+  private static Signature stringsToArraySignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, Integer.MAX_VALUE);
+    for (DataType type : argumentTypes) {
       if (!type.isCharacter() && type.kind() != TypeKind.VOID) {
-        throw Arguments.wrongTypes(name, actual, name + "(string, string, …)");
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(string, string, …)");
       }
     }
     return Signature.scalar(
-        java.util.Collections.nCopies(actual.size(), STRING), new ArrayType(STRING));
+        java.util.Collections.nCopies(argumentTypes.size(), STRING), new ArrayType(STRING));
   }
 
   /** Returns the type of the argument at the given position, which must be an array. */
-  private static ArrayType arrayArgument(String name, List<DataType> actual, int place) {
-    if (actual.get(place) instanceof ArrayType array) {
+  private static ArrayType arrayArgument(String name, List<DataType> argumentTypes, int position) {
+    if (argumentTypes.get(position) instanceof ArrayType array) {
       return array;
     }
     throw NestedFunctions.typeMismatchError(
         "\"array\" expected at function "
             + name.toUpperCase(Locale.ROOT)
             + ", but \""
-            + actual.get(place).hiveName()
+            + argumentTypes.get(position).hiveName()
             + "\" is found");
   }
 
-  private static Signature arrayToArraySignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    return Signature.scalar(actual, arrayArgument(name, actual, 0));
+  private static Signature arrayToArraySignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    return Signature.scalar(argumentTypes, arrayArgument(name, argumentTypes, 0));
   }
 
-  private static Signature arrayToElementSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    return Signature.scalar(actual, arrayArgument(name, actual, 0).element());
+  private static Signature arrayToElementSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    return Signature.scalar(argumentTypes, arrayArgument(name, argumentTypes, 0).element());
   }
 
   /**
@@ -204,10 +206,10 @@ final class ArrayFunctions {
    * @param result null if the result has the type of the array
    */
   private static Signature arrayAndElementSignature(
-      String name, List<DataType> actual, @Nullable DataType result) {
-    Arguments.count(name, actual, 2, 2);
-    ArrayType array = arrayArgument(name, actual, 0);
-    DataType value = actual.get(1);
+      String name, List<DataType> argumentTypes, @Nullable DataType result) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    ArrayType array = arrayArgument(name, argumentTypes, 0);
+    DataType value = argumentTypes.get(1);
     if (value.kind() == TypeKind.VOID
         || value.isCharacter() != array.element().isCharacter()
         || !TypeCoercion.convertible(value, array.element())) {
@@ -223,10 +225,10 @@ final class ArrayFunctions {
     return Signature.scalar(List.of(array, array.element()), result == null ? array : result);
   }
 
-  private static Signature twoArraysSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    ArrayType left = arrayArgument(name, actual, 0);
-    ArrayType right = arrayArgument(name, actual, 1);
+  private static Signature twoArraysSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    ArrayType left = arrayArgument(name, argumentTypes, 0);
+    ArrayType right = arrayArgument(name, argumentTypes, 1);
     boolean alike = left.element().isCharacter() == right.element().isCharacter();
     DataType common =
         TypeCoercion.commonType(left, right)
@@ -241,9 +243,9 @@ final class ArrayFunctions {
   }
 
   private static Signature sortBySignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    Arguments.count(name, actual, 2, Integer.MAX_VALUE);
-    ArrayType array = arrayArgument(name, actual, 0);
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    Arguments.count(name, argumentTypes, 2, Integer.MAX_VALUE);
+    ArrayType array = arrayArgument(name, argumentTypes, 0);
     if (!(array.element() instanceof StructType struct)) {
       throw NestedFunctions.typeMismatchError("SORT_ARRAY_BY takes an array of structs");
     }
@@ -256,24 +258,25 @@ final class ArrayFunctions {
             "SORT_ARRAY_BY: " + struct.hiveName() + " has no field '" + field + "'");
       }
     }
-    return Signature.scalar(actual, array);
+    return Signature.scalar(argumentTypes, array);
   }
 
-  private static Signature mapToArraySignature(String name, List<DataType> actual, int part) {
-    Arguments.count(name, actual, 1, 1);
-    if (!(actual.get(0) instanceof MapType map)) {
+  private static Signature mapToArraySignature(
+      String name, List<DataType> argumentTypes, int childIndex) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    if (!(argumentTypes.get(0) instanceof MapType map)) {
       throw NestedFunctions.typeMismatchError(
           "\"map\" is expected at function "
               + name.toUpperCase(Locale.ROOT)
               + ", but \""
-              + actual.get(0).hiveName()
+              + argumentTypes.get(0).hiveName()
               + "\" is found");
     }
-    return Signature.scalar(actual, new ArrayType(map.children().get(part)));
+    return Signature.scalar(argumentTypes, new ArrayType(map.children().get(childIndex)));
   }
 
   private static Signature convertedSignature(
-      String name, List<DataType> actual, List<DataType> parameters, DataType result) {
+      String name, List<DataType> argumentTypes, List<DataType> parameters, DataType result) {
     SignatureRule check =
         (n, types) -> {
           for (int i = 0; i < types.size(); i++) {
@@ -283,6 +286,6 @@ final class ArrayFunctions {
           }
           return Signature.scalar(parameters, result);
         };
-    return check.resolve(name, actual);
+    return check.resolve(name, argumentTypes);
   }
 }

@@ -145,20 +145,20 @@ final class ComparisonFunctions {
             });
   }
 
-  private static Signature comparisonSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
+  private static Signature comparisonSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
     if (!EqualityKernels.supportsOperator(name)) {
-      refuseNested(name, actual);
+      refuseNested(name, argumentTypes);
     }
     DataType common =
-        TypeCoercion.comparisonType(actual.get(0), actual.get(1))
+        TypeCoercion.comparisonType(argumentTypes.get(0), argumentTypes.get(1))
             .orElseThrow(
-                () -> Arguments.wrongTypes(name, actual, "two values of comparable types"));
+                () -> Arguments.wrongTypes(name, argumentTypes, "two values of comparable types"));
     return Signature.scalar(comparisonParameterTypes(common, 2), DataType.BOOLEAN);
   }
 
-  private static void refuseNested(String name, List<DataType> actual) {
-    for (DataType type : actual) {
+  private static void refuseNested(String name, List<DataType> argumentTypes) {
+    for (DataType type : argumentTypes) {
       if (type.isNested()) {
         String words =
             switch (name) {
@@ -185,16 +185,18 @@ final class ComparisonFunctions {
     return java.util.Collections.nCopies(count, type);
   }
 
-  private static Signature betweenSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 3, 3);
-    refuseNested(name, actual);
-    Optional<DataType> low = TypeCoercion.comparisonType(actual.get(0), actual.get(1));
+  private static Signature betweenSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 3, 3);
+    refuseNested(name, argumentTypes);
+    Optional<DataType> low =
+        TypeCoercion.comparisonType(argumentTypes.get(0), argumentTypes.get(1));
     Optional<DataType> common =
-        low.flatMap(type -> TypeCoercion.comparisonType(type, actual.get(2)));
+        low.flatMap(type -> TypeCoercion.comparisonType(type, argumentTypes.get(2)));
     return Signature.scalar(
         comparisonParameterTypes(
             common.orElseThrow(
-                () -> Arguments.wrongTypes(name, actual, "three values of comparable types")),
+                () ->
+                    Arguments.wrongTypes(name, argumentTypes, "three values of comparable types")),
             3),
         DataType.BOOLEAN);
   }
@@ -209,36 +211,36 @@ final class ComparisonFunctions {
             new Expression.Call("<=", type, List.of(value, arguments.get(2)))));
   }
 
-  private static Signature greatestOrLeastSignature(String name, List<DataType> actual) {
-    if (actual.size() < 2) {
-      throw Arguments.wrongCount(name, "at least 2", actual.size());
+  private static Signature greatestOrLeastSignature(String name, List<DataType> argumentTypes) {
+    if (argumentTypes.size() < 2) {
+      throw Arguments.wrongCount(name, "at least 2", argumentTypes.size());
     }
-    refuseNested(name, actual);
-    DataType common = actual.get(0);
-    for (DataType type : actual) {
+    refuseNested(name, argumentTypes);
+    DataType common = argumentTypes.get(0);
+    for (DataType type : argumentTypes) {
       DataType left = common;
       common =
           TypeCoercion.comparisonType(left, type)
               .or(() -> TypeCoercion.commonType(left, type))
               .orElseGet(() -> DataType.STRING);
     }
-    DataType meeting = common;
-    if (!actual.stream().allMatch(type -> TypeCoercion.castable(type, meeting))) {
-      throw Arguments.wrongTypes(name, actual, "values of comparable types");
+    DataType resultType = common;
+    if (!argumentTypes.stream().allMatch(type -> TypeCoercion.castable(type, resultType))) {
+      throw Arguments.wrongTypes(name, argumentTypes, "values of comparable types");
     }
     if (common instanceof DecimalType || common.isNumeric()) {
-      common = widenDecimal(common, actual);
+      common = widenDecimal(common, argumentTypes);
     }
-    return Signature.scalar(java.util.Collections.nCopies(actual.size(), common), common);
+    return Signature.scalar(java.util.Collections.nCopies(argumentTypes.size(), common), common);
   }
 
   /** Widens a decimal type so that it holds the values of all integer and decimal arguments. */
-  private static DataType widenDecimal(DataType common, List<DataType> actual) {
+  private static DataType widenDecimal(DataType common, List<DataType> argumentTypes) {
     if (common.kind() != TypeKind.DECIMAL) {
       return common;
     }
     DecimalType result = (DecimalType) common;
-    for (DataType type : actual) {
+    for (DataType type : argumentTypes) {
       if (type.isInteger() || type.kind() == TypeKind.DECIMAL) {
         result = DecimalTypes.union(result, DecimalTypes.of(type));
       }
@@ -251,9 +253,9 @@ final class ComparisonFunctions {
   }
 
   private static Signature ifSignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    Arguments.count(name, actual, 3, 3);
-    DataType condition = actual.get(0);
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    Arguments.count(name, argumentTypes, 3, 3);
+    DataType condition = argumentTypes.get(0);
     if (condition.kind() != TypeKind.BOOLEAN && condition.kind() != TypeKind.VOID) {
       throw new io.nyala.spi.error.NyalaException(
           io.nyala.spi.error.ErrorCode.ARGUMENT_MISMATCH,
@@ -262,30 +264,30 @@ final class ComparisonFunctions {
               + "\" is found");
     }
     DataType common =
-        TypeCoercion.branchType(actual.subList(1, 3), constants.subList(1, 3))
-            .orElseThrow(() -> Arguments.wrongTypes(name, actual, "if(boolean, T, T)"));
+        TypeCoercion.branchType(argumentTypes.subList(1, 3), constants.subList(1, 3))
+            .orElseThrow(() -> Arguments.wrongTypes(name, argumentTypes, "if(boolean, T, T)"));
     return Signature.scalar(List.of(DataType.BOOLEAN, common, common), common);
   }
 
   private static Signature coalesceSignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    Arguments.count(name, actual, 1, Integer.MAX_VALUE);
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    Arguments.count(name, argumentTypes, 1, Integer.MAX_VALUE);
     DataType common =
-        TypeCoercion.branchType(actual, constants)
-            .orElseThrow(() -> Arguments.wrongTypes(name, actual, "values of one type"));
-    return Signature.scalar(java.util.Collections.nCopies(actual.size(), common), common);
+        TypeCoercion.branchType(argumentTypes, constants)
+            .orElseThrow(() -> Arguments.wrongTypes(name, argumentTypes, "values of one type"));
+    return Signature.scalar(java.util.Collections.nCopies(argumentTypes.size(), common), common);
   }
 
-  private static Signature nullIfSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    DataType first = actual.get(0);
-    DataType second = actual.get(1);
+  private static Signature nullIfSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType first = argumentTypes.get(0);
+    DataType second = argumentTypes.get(1);
     boolean mixed =
         first.isCharacter() && second.isNumeric() || first.isNumeric() && second.isCharacter();
     if (mixed || TypeCoercion.comparisonType(first, second).isEmpty()) {
-      throw Arguments.wrongTypes(name, actual, "two values of one category, number or text");
+      throw Arguments.wrongTypes(name, argumentTypes, "two values of one category, number or text");
     }
-    return Signature.scalar(actual, first);
+    return Signature.scalar(argumentTypes, first);
   }
 
   private static Expression rewriteNullIf(DataType type, List<Expression> arguments) {
@@ -307,20 +309,20 @@ final class ComparisonFunctions {
             a));
   }
 
-  private static Signature nullTestSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    return Signature.scalar(actual, DataType.BOOLEAN);
+  private static Signature nullTestSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    return Signature.scalar(argumentTypes, DataType.BOOLEAN);
   }
 
-  private static Signature logicalSignature(String name, List<DataType> actual) {
+  private static Signature logicalSignature(String name, List<DataType> argumentTypes) {
     boolean unary = name.equals("not") || name.equals("!");
-    Arguments.count(name, actual, unary ? 1 : 2, unary ? 1 : Integer.MAX_VALUE);
-    for (DataType type : actual) {
+    Arguments.count(name, argumentTypes, unary ? 1 : 2, unary ? 1 : Integer.MAX_VALUE);
+    for (DataType type : argumentTypes) {
       if (!TypeCoercion.castable(type, DataType.BOOLEAN)) {
-        throw Arguments.wrongTypes(name, actual, name + " of booleans");
+        throw Arguments.wrongTypes(name, argumentTypes, name + " of booleans");
       }
     }
     return Signature.scalar(
-        java.util.Collections.nCopies(actual.size(), DataType.BOOLEAN), DataType.BOOLEAN);
+        java.util.Collections.nCopies(argumentTypes.size(), DataType.BOOLEAN), DataType.BOOLEAN);
   }
 }

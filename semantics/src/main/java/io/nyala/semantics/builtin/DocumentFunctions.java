@@ -73,13 +73,13 @@ final class DocumentFunctions {
             "Uses mode ECB with PKCS5 padding, as MySQL does. Equal blocks have equal"
                 + " encrypted blocks.")
         .example("base64(aes_encrypt('ABC', '1234567890123456'))", "'y6Ss+zCYObpCbgfWfyNWTw=='")
-        .types((name, actual) -> cipherSignature(name, actual, true))
+        .types((name, argumentTypes) -> cipherSignature(name, argumentTypes, true))
         .kernel(CipherKernels.class, "encrypt");
     t.scalar(
             "aes_decrypt",
             "aes_decrypt(data, key) - the data that aes_encrypt encrypted; NULL if the key or"
                 + " the data is wrong")
-        .types((name, actual) -> cipherSignature(name, actual, false))
+        .types((name, argumentTypes) -> cipherSignature(name, argumentTypes, false))
         .kernel(CipherKernels.class, "decrypt");
   }
 
@@ -120,19 +120,19 @@ final class DocumentFunctions {
                     ArithmeticTypes.integerBits(result)));
   }
 
-  private static Signature encodeSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    if (!isText(actual.get(0)) || !isText(actual.get(1))) {
-      throw Arguments.wrongTypes(name, actual, name + "(string, string)");
+  private static Signature encodeSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    if (!isText(argumentTypes.get(0)) || !isText(argumentTypes.get(1))) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(string, string)");
     }
     return Signature.scalar(List.of(STRING, STRING), BINARY);
   }
 
-  private static Signature decodeSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    TypeKind bytes = actual.get(0).kind();
-    if (bytes != TypeKind.BINARY && bytes != TypeKind.VOID || !isText(actual.get(1))) {
-      throw Arguments.wrongTypes(name, actual, name + "(binary, string)");
+  private static Signature decodeSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    TypeKind bytes = argumentTypes.get(0).kind();
+    if (bytes != TypeKind.BINARY && bytes != TypeKind.VOID || !isText(argumentTypes.get(1))) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(binary, string)");
     }
     return Signature.scalar(List.of(BINARY, STRING), STRING);
   }
@@ -145,13 +145,14 @@ final class DocumentFunctions {
    * Returns the signature of aes_encrypt and aes_decrypt. The key may be a string or binary. The
    * data may be a string only if {@code acceptsStringData} is true, as it is for encryption.
    */
-  private static Signature cipherSignature(String name, List<DataType> actual, boolean texts) {
-    Arguments.count(name, actual, 2, 2);
+  private static Signature cipherSignature(
+      String name, List<DataType> argumentTypes, boolean acceptsStringData) {
+    Arguments.count(name, argumentTypes, 2, 2);
     for (int i = 0; i < 2; i++) {
-      DataType type = actual.get(i);
+      DataType type = argumentTypes.get(i);
       boolean fits = type.kind() == TypeKind.BINARY || type.kind() == TypeKind.VOID;
-      if (!fits && !(type.isCharacter() && (texts || i == 1))) {
-        throw Arguments.wrongTypes(name, actual, name + "(binary, binary)");
+      if (!fits && !(type.isCharacter() && (acceptsStringData || i == 1))) {
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(binary, binary)");
       }
     }
     return Signature.scalar(List.of(BINARY, BINARY), BINARY);

@@ -45,10 +45,10 @@ final class FormatFunctions {
         .kernel(FormatKernels.class, "printf");
   }
 
-  private static Signature formatNumberSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    DataType number = actual.get(0);
-    DataType format = actual.get(1);
+  private static Signature formatNumberSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType number = argumentTypes.get(0);
+    DataType format = argumentTypes.get(1);
     boolean isNumber = number.isNumeric() || number.kind() == TypeKind.VOID;
     boolean isFormat =
         format.isCharacter()
@@ -56,24 +56,24 @@ final class FormatFunctions {
             || format.isInteger() && format.kind() != TypeKind.BIGINT;
     if (!isNumber || !isFormat) {
       throw Arguments.wrongTypes(
-          name, actual, "format_number(number, int)  format_number(number, string)");
+          name, argumentTypes, "format_number(number, int)  format_number(number, string)");
     }
     DataType parameter =
         number.isInteger() ? BIGINT : number.kind() == TypeKind.DECIMAL ? number : DOUBLE;
     return Signature.scalar(List.of(parameter, format.isCharacter() ? STRING : INT), STRING);
   }
 
-  private static Signature printfSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, Integer.MAX_VALUE);
-    for (DataType type : actual) {
+  private static Signature printfSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, Integer.MAX_VALUE);
+    for (DataType type : argumentTypes) {
       if (type.kind() != TypeKind.VOID && !TypeCoercion.castable(type, STRING)) {
-        throw Arguments.wrongTypes(name, actual, "printf(string, primitive, …)");
+        throw Arguments.wrongTypes(name, argumentTypes, "printf(string, primitive, …)");
       }
     }
-    if (!actual.get(0).isCharacter() && actual.get(0).kind() != TypeKind.VOID) {
-      throw Arguments.wrongTypes(name, actual, "printf(string, primitive, …)");
+    if (!argumentTypes.get(0).isCharacter() && argumentTypes.get(0).kind() != TypeKind.VOID) {
+      throw Arguments.wrongTypes(name, argumentTypes, "printf(string, primitive, …)");
     }
-    return Signature.scalar(actual, STRING);
+    return Signature.scalar(argumentTypes, STRING);
   }
 
   /**

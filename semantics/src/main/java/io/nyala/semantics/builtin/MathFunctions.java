@@ -121,8 +121,8 @@ final class MathFunctions {
         .kernel(MathKernels.class, name);
   }
 
-  private static DataType numericArgumentType(String name, List<DataType> actual) {
-    DataType type = actual.get(0);
+  private static DataType numericArgumentType(String name, List<DataType> argumentTypes) {
+    DataType type = argumentTypes.get(0);
     if (type.isCharacter() || type.kind() == TypeKind.VOID) {
       return DOUBLE;
     }
@@ -139,9 +139,9 @@ final class MathFunctions {
     return type;
   }
 
-  private static Signature absSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = numericArgumentType(name, actual);
+  private static Signature absSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = numericArgumentType(name, argumentTypes);
     DataType result =
         switch (type.kind()) {
           case TINYINT, SMALLINT -> INT;
@@ -161,17 +161,17 @@ final class MathFunctions {
     };
   }
 
-  private static Signature signSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = numericArgumentType(name, actual);
+  private static Signature signSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = numericArgumentType(name, argumentTypes);
     return type.kind() == TypeKind.DECIMAL
         ? Signature.scalar(List.of(type), INT)
         : Signature.scalar(List.of(DOUBLE), DOUBLE);
   }
 
-  private static Signature floorOrCeilSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = numericArgumentType(name, actual);
+  private static Signature floorOrCeilSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = numericArgumentType(name, argumentTypes);
     if (type instanceof DecimalType decimal) {
       return Signature.scalar(List.of(type), DecimalTypes.integral(decimal));
     }
@@ -197,17 +197,19 @@ final class MathFunctions {
    * the result keeps the scale of the decimal.
    */
   static ConstantSignatureRule roundingSignature(DecimalRounding decimals) {
-    return (name, actual, constants) -> {
-      Arguments.count(name, actual, 1, 2);
-      DataType type = numericArgumentType(name, actual);
-      boolean hasDigits = actual.size() == 2;
-      if (hasDigits && !actual.get(1).isInteger() && actual.get(1).kind() != TypeKind.VOID) {
+    return (name, argumentTypes, constants) -> {
+      Arguments.count(name, argumentTypes, 1, 2);
+      DataType type = numericArgumentType(name, argumentTypes);
+      boolean hasDigits = argumentTypes.size() == 2;
+      if (hasDigits
+          && !argumentTypes.get(1).isInteger()
+          && argumentTypes.get(1).kind() != TypeKind.VOID) {
         throw new io.nyala.spi.error.NyalaException(
             io.nyala.spi.error.ErrorCode.ARGUMENT_TYPE,
             "Argument type mismatch: "
                 + name.toUpperCase(java.util.Locale.ROOT)
                 + " second argument only takes integer types, got "
-                + actual.get(1).hiveName());
+                + argumentTypes.get(1).hiveName());
       }
       List<DataType> parameters = new ArrayList<>(List.of(type));
       if (hasDigits) {
@@ -222,8 +224,10 @@ final class MathFunctions {
     };
   }
 
-  private static int constantDigits(@Nullable Object constant, int unknown) {
-    return constant instanceof Long digits ? (int) Math.max(-100, Math.min(digits, 100)) : unknown;
+  private static int constantDigits(@Nullable Object constant, int defaultDigits) {
+    return constant instanceof Long digits
+        ? (int) Math.max(-100, Math.min(digits, 100))
+        : defaultDigits;
   }
 
   static KernelRule roundingKernel(String method) {

@@ -34,9 +34,9 @@ final class MiscFunctions {
     addPeriodFunctions(t);
     t.scalar("typeof", "typeof(x) - the name of the type")
         .types(
-            (name, actual) -> {
-              Arguments.count(name, actual, 1, 1);
-              return Signature.scalar(actual, STRING);
+            (name, argumentTypes) -> {
+              Arguments.count(name, argumentTypes, 1, 1);
+              return Signature.scalar(argumentTypes, STRING);
             })
         .rewrite(
             (type, arguments) ->
@@ -84,12 +84,12 @@ final class MiscFunctions {
     return t.scalar(
             name, name + "(x) - CAST(x AS " + target.hiveName().toUpperCase(Locale.ROOT) + ")")
         .types(
-            (n, actual) -> {
-              Arguments.count(n, actual, 1, 1);
-              if (!TypeCoercion.castable(actual.get(0), target)) {
-                throw Arguments.wrongTypes(n, actual, n + "(number)  " + n + "(string)");
+            (n, argumentTypes) -> {
+              Arguments.count(n, argumentTypes, 1, 1);
+              if (!TypeCoercion.castable(argumentTypes.get(0), target)) {
+                throw Arguments.wrongTypes(n, argumentTypes, n + "(number)  " + n + "(string)");
               }
-              return Signature.scalar(actual, target);
+              return Signature.scalar(argumentTypes, target);
             })
         .rewrite(
             (type, arguments) ->
@@ -117,8 +117,8 @@ final class MiscFunctions {
     t.scalar("to_epoch_milli", "to_epoch_milli(timestamp) - milliseconds since 1970-01-01 00:00:00")
         .leakproof()
         .types(
-            (name, actual) ->
-                Signature.scalar(timestampSignature(name, actual).parameterTypes(), BIGINT))
+            (name, argumentTypes) ->
+                Signature.scalar(timestampSignature(name, argumentTypes).parameterTypes(), BIGINT))
         .kernel(DateRoundingKernels.class, "toEpochMilli");
     t.scalar(
             "tumbling_window",
@@ -133,13 +133,14 @@ final class MiscFunctions {
             "datetime_legacy_hybrid_calendar(date | timestamp) - the same day in the hybrid"
                 + " calendar, which is Julian before 1582-10-15")
         .types(
-            (name, actual) -> {
-              Arguments.count(name, actual, 1, 1);
-              TypeKind kind = actual.get(0).kind();
+            (name, argumentTypes) -> {
+              Arguments.count(name, argumentTypes, 1, 1);
+              TypeKind kind = argumentTypes.get(0).kind();
               if (kind != TypeKind.DATE && kind != TypeKind.TIMESTAMP) {
-                throw Arguments.wrongTypes(name, actual, name + "(date)  " + name + "(timestamp)");
+                throw Arguments.wrongTypes(
+                    name, argumentTypes, name + "(date)  " + name + "(timestamp)");
               }
-              return Signature.scalar(actual, kind == TypeKind.DATE ? DATE : TIMESTAMP);
+              return Signature.scalar(argumentTypes, kind == TypeKind.DATE ? DATE : TIMESTAMP);
             })
         .kernel(DateRoundingKernels.class, "hybridCalendar");
   }
@@ -148,33 +149,34 @@ final class MiscFunctions {
    * Returns the signature of a function that requires a timestamp argument and converts no other
    * type implicitly.
    */
-  private static Signature timestampSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    TypeKind kind = actual.get(0).kind();
+  private static Signature timestampSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    TypeKind kind = argumentTypes.get(0).kind();
     if (kind == TypeKind.TIMESTAMPLOCALTZ) {
-      return Signature.scalar(actual, actual.get(0)); // As in Hive, periods are computed in UTC.
+      return Signature.scalar(
+          argumentTypes, argumentTypes.get(0)); // As in Hive, periods are computed in UTC.
     }
     if (kind != TypeKind.TIMESTAMP && kind != TypeKind.VOID) {
-      throw Arguments.wrongTypes(name, actual, name + "(timestamp)");
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(timestamp)");
     }
     return Signature.scalar(List.of(TIMESTAMP), TIMESTAMP);
   }
 
-  private static Signature assertionSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    if (!TypeCoercion.castable(actual.get(0), BOOLEAN)) {
-      throw Arguments.wrongTypes(name, actual, name + "(boolean)");
+  private static Signature assertionSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    if (!TypeCoercion.castable(argumentTypes.get(0), BOOLEAN)) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(boolean)");
     }
     return Signature.scalar(List.of(BOOLEAN), DataType.VOID);
   }
 
-  private static Signature likeListSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, Integer.MAX_VALUE);
-    for (DataType type : actual) {
+  private static Signature likeListSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, Integer.MAX_VALUE);
+    for (DataType type : argumentTypes) {
       if (!type.isCharacter() && type.kind() != TypeKind.VOID) {
-        throw Arguments.wrongTypes(name, actual, name + "(string, string, …)");
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(string, string, …)");
       }
     }
-    return Signature.scalar(Collections.nCopies(actual.size(), STRING), BOOLEAN);
+    return Signature.scalar(Collections.nCopies(argumentTypes.size(), STRING), BOOLEAN);
   }
 }

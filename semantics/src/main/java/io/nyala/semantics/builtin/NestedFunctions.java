@@ -77,9 +77,9 @@ final class NestedFunctions {
   }
 
   /** Returns the common type of the elements; STRING if all elements are NULL. */
-  private static DataType commonElementType(String name, List<DataType> actual) {
+  private static DataType commonElementType(String name, List<DataType> argumentTypes) {
     DataType common =
-        TypeCoercion.commonType(actual)
+        TypeCoercion.commonType(argumentTypes)
             .orElseThrow(
                 () ->
                     typeMismatchError(
@@ -88,26 +88,30 @@ final class NestedFunctions {
                             + " have no common type: "
                             + String.join(
                                 ", ",
-                                actual.stream().map(DataType::hiveName).distinct().toList())));
+                                argumentTypes.stream()
+                                    .map(DataType::hiveName)
+                                    .distinct()
+                                    .toList())));
     return common.kind() == TypeKind.VOID ? STRING : common;
   }
 
-  private static Signature arraySignature(String name, List<DataType> actual) {
-    DataType element = commonElementType(name, actual);
-    return Signature.scalar(Collections.nCopies(actual.size(), element), new ArrayType(element));
+  private static Signature arraySignature(String name, List<DataType> argumentTypes) {
+    DataType element = commonElementType(name, argumentTypes);
+    return Signature.scalar(
+        Collections.nCopies(argumentTypes.size(), element), new ArrayType(element));
   }
 
-  private static Signature mapSignature(String name, List<DataType> actual) {
-    if (actual.size() % 2 != 0) {
+  private static Signature mapSignature(String name, List<DataType> argumentTypes) {
+    if (argumentTypes.size() % 2 != 0) {
       throw new NyalaException(
           ErrorCode.ARGUMENT_COUNT,
           "Arguments length mismatch: Arguments must be in key/value pairs");
     }
     List<DataType> keys = new ArrayList<>();
     List<DataType> values = new ArrayList<>();
-    for (int i = 0; i < actual.size(); i += 2) {
-      keys.add(actual.get(i));
-      values.add(actual.get(i + 1));
+    for (int i = 0; i < argumentTypes.size(); i += 2) {
+      keys.add(argumentTypes.get(i));
+      values.add(argumentTypes.get(i + 1));
     }
     DataType key = commonElementType("the keys of " + name, keys);
     if (key.isNested()) {
@@ -122,34 +126,35 @@ final class NestedFunctions {
     return Signature.scalar(parameters, new MapType(key, value));
   }
 
-  private static Signature structSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, Integer.MAX_VALUE);
+  private static Signature structSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, Integer.MAX_VALUE);
     List<StructType.Field> fields = new ArrayList<>();
-    for (DataType type : actual) {
+    for (DataType type : argumentTypes) {
       fields.add(new StructType.Field("col" + (fields.size() + 1), type));
     }
-    return Signature.scalar(actual, new StructType(fields));
+    return Signature.scalar(argumentTypes, new StructType(fields));
   }
 
   private static Signature namedStructSignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    if (actual.size() % 2 != 0 || actual.isEmpty()) {
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    if (argumentTypes.size() % 2 != 0 || argumentTypes.isEmpty()) {
       throw new NyalaException(
           ErrorCode.ARGUMENT_COUNT,
           "Arguments length mismatch: NAMED_STRUCT expects an even number of arguments.");
     }
     List<StructType.Field> fields = new ArrayList<>();
     List<DataType> parameters = new ArrayList<>();
-    for (int i = 0; i < actual.size(); i += 2) {
+    for (int i = 0; i < argumentTypes.size(); i += 2) {
       Object field = constants.get(i);
       if (field == null) {
         throw typeMismatchError(
             "Even arguments to NAMED_STRUCT must be a constant STRING, argument " + (i + 1));
       }
       fields.add(
-          new StructType.Field(field.toString().toLowerCase(Locale.ROOT), actual.get(i + 1)));
-      parameters.add(actual.get(i));
-      parameters.add(actual.get(i + 1));
+          new StructType.Field(
+              field.toString().toLowerCase(Locale.ROOT), argumentTypes.get(i + 1)));
+      parameters.add(argumentTypes.get(i));
+      parameters.add(argumentTypes.get(i + 1));
     }
     try {
       return Signature.scalar(parameters, new StructType(fields));
@@ -160,9 +165,9 @@ final class NestedFunctions {
   }
 
   private static Signature fieldSignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    Arguments.count(name, actual, 2, 2);
-    DataType type = actual.get(0);
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType type = argumentTypes.get(0);
     DataType element = type instanceof ArrayType array ? array.element() : type;
     if (!(element instanceof StructType struct)) {
       throw new NyalaException(
@@ -180,13 +185,14 @@ final class NestedFunctions {
               + "]");
     }
     DataType result = struct.fields().get(index).type();
-    return Signature.scalar(actual, type instanceof ArrayType ? new ArrayType(result) : result);
+    return Signature.scalar(
+        argumentTypes, type instanceof ArrayType ? new ArrayType(result) : result);
   }
 
-  private static Signature indexSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 2);
-    DataType key = actual.get(1);
-    if (actual.get(0) instanceof ArrayType array) {
+  private static Signature indexSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 2);
+    DataType key = argumentTypes.get(1);
+    if (argumentTypes.get(0) instanceof ArrayType array) {
       if (!key.isInteger() && key.kind() != TypeKind.VOID) {
         throw new NyalaException(
             ErrorCode.SEMANTIC_ERROR,
@@ -194,7 +200,7 @@ final class NestedFunctions {
       }
       return Signature.scalar(List.of(array, BIGINT), array.element());
     }
-    if (actual.get(0) instanceof MapType map) {
+    if (argumentTypes.get(0) instanceof MapType map) {
       if (!TypeCoercion.convertible(key, map.key())) {
         throw new NyalaException(
             ErrorCode.MAP_INDEX_TYPE, "MAP key type does not match index expression type");
@@ -204,9 +210,9 @@ final class NestedFunctions {
     throw new NyalaException(ErrorCode.NO_COLLECTION, "[] not valid on non-collection types");
   }
 
-  private static Signature sizeSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  private static Signature sizeSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     boolean sized = type instanceof ArrayType || type instanceof MapType;
     if (!sized && type.kind() != TypeKind.VOID) {
       throw typeMismatchError(
@@ -214,6 +220,6 @@ final class NestedFunctions {
               + type.hiveName()
               + "\" is found");
     }
-    return Signature.scalar(actual, INT);
+    return Signature.scalar(argumentTypes, INT);
   }
 }

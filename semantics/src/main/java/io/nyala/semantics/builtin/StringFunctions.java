@@ -47,11 +47,11 @@ final class StringFunctions {
             "concat_ws(separator, a, b, …) - the arguments that are not NULL with the separator between")
         .example("concat_ws('.', 'www', NULL, 'org')", "'www.org'")
         .types(
-            (name, actual) -> {
-              if (actual.size() < 2) {
-                throw Arguments.wrongCount(name, "at least 2", actual.size());
+            (name, argumentTypes) -> {
+              if (argumentTypes.size() < 2) {
+                throw Arguments.wrongCount(name, "at least 2", argumentTypes.size());
               }
-              return stringsOrArraysSignature(name, actual);
+              return stringsOrArraysSignature(name, argumentTypes);
             })
         .kernel(StringKernels.class, "concatWs")
         .columns(ElementKernels::concatWs);
@@ -281,27 +281,29 @@ final class StringFunctions {
         .kernel(EncodingKernels.class, "conv");
   }
 
-  private static Signature stringsSignature(String name, List<DataType> actual) {
-    for (DataType type : actual) {
+  private static Signature stringsSignature(String name, List<DataType> argumentTypes) {
+    for (DataType type : argumentTypes) {
       if (type.kind() != TypeKind.BINARY && !TypeCoercion.convertible(type, STRING)) {
-        throw Arguments.wrongTypes(name, actual, name + "(string, …)");
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(string, …)");
       }
     }
-    return Signature.scalar(Collections.nCopies(actual.size(), STRING), STRING);
+    return Signature.scalar(Collections.nCopies(argumentTypes.size(), STRING), STRING);
   }
 
   /** Returns the signature of functions that take strings and arrays of strings. */
-  private static Signature stringsOrArraysSignature(String name, List<DataType> actual) {
-    if (actual.get(0).isNested()) {
-      throw Arguments.wrongTypes(name, actual, name + "(string, string | array<string>, …)");
+  private static Signature stringsOrArraysSignature(String name, List<DataType> argumentTypes) {
+    if (argumentTypes.get(0).isNested()) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(string, string | array<string>, …)");
     }
     List<DataType> plain =
-        actual.stream().map(type -> isStringArray(type) ? STRING : type).toList();
+        argumentTypes.stream().map(type -> isStringArray(type) ? STRING : type).toList();
     List<DataType> parameters = new ArrayList<>(stringsSignature(name, plain).parameterTypes());
-    boolean arrays = actual.stream().anyMatch(StringFunctions::isStringArray);
+    boolean arrays = argumentTypes.stream().anyMatch(StringFunctions::isStringArray);
     for (int i = 1; i < parameters.size(); i++) {
-      boolean padded = arrays && actual.get(i) instanceof CharType;
-      parameters.set(i, isStringArray(actual.get(i)) || padded ? actual.get(i) : parameters.get(i));
+      boolean padded = arrays && argumentTypes.get(i) instanceof CharType;
+      parameters.set(
+          i,
+          isStringArray(argumentTypes.get(i)) || padded ? argumentTypes.get(i) : parameters.get(i));
     }
     return Signature.scalar(parameters, STRING);
   }
@@ -315,11 +317,11 @@ final class StringFunctions {
    * is the sum of their lengths. Its type is CHAR if all arguments are CHAR, otherwise VARCHAR. If
    * that type does not allow the length, the result is STRING.
    */
-  private static Signature concatSignature(String name, List<DataType> actual) {
-    Signature plain = stringsSignature(name, actual);
+  private static Signature concatSignature(String name, List<DataType> argumentTypes) {
+    Signature plain = stringsSignature(name, argumentTypes);
     int length = 0;
-    boolean allChar = !actual.isEmpty();
-    for (DataType type : actual) {
+    boolean allChar = !argumentTypes.isEmpty();
+    for (DataType type : argumentTypes) {
       if (type instanceof CharType fixed) {
         length += fixed.length();
       } else if (type instanceof VarcharType varchar) {
@@ -329,47 +331,48 @@ final class StringFunctions {
         return plain;
       }
     }
-    if (actual.isEmpty() || length > (allChar ? 255 : 65_535)) {
+    if (argumentTypes.isEmpty() || length > (allChar ? 255 : 65_535)) {
       return plain;
     }
-    return Signature.scalar(actual, allChar ? new CharType(length) : new VarcharType(length));
+    return Signature.scalar(
+        argumentTypes, allChar ? new CharType(length) : new VarcharType(length));
   }
 
-  private static Signature substrSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, 3);
-    DataType result = actual.get(0).kind() == TypeKind.BINARY ? BINARY : STRING;
+  private static Signature substrSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, 3);
+    DataType result = argumentTypes.get(0).kind() == TypeKind.BINARY ? BINARY : STRING;
     List<DataType> parameters = new ArrayList<>(List.of(result, BIGINT));
-    if (actual.size() == 3) {
+    if (argumentTypes.size() == 3) {
       parameters.add(BIGINT);
     }
-    for (int i = 1; i < actual.size(); i++) {
-      DataType type = actual.get(i);
+    for (int i = 1; i < argumentTypes.size(); i++) {
+      DataType type = argumentTypes.get(i);
       if (!type.isInteger() && type.kind() != TypeKind.VOID) {
         throw Arguments.wrongTypes(
-            name, actual, name + "(string, bigint)  " + name + "(string, bigint, bigint)");
+            name, argumentTypes, name + "(string, bigint)  " + name + "(string, bigint, bigint)");
       }
     }
-    if (result == STRING && !TypeCoercion.convertible(actual.get(0), STRING)) {
+    if (result == STRING && !TypeCoercion.convertible(argumentTypes.get(0), STRING)) {
       throw Arguments.wrongTypes(
-          name, actual, name + "(string, bigint)  " + name + "(string, bigint, bigint)");
+          name, argumentTypes, name + "(string, bigint)  " + name + "(string, bigint, bigint)");
     }
     return Signature.scalar(parameters, result);
   }
 
-  private static Signature caseConversionSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  private static Signature caseConversionSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     if (type.isCharacter()) {
-      return Signature.scalar(actual, type);
+      return Signature.scalar(argumentTypes, type);
     }
-    return stringsSignature(name, actual);
+    return stringsSignature(name, argumentTypes);
   }
 
-  private static Signature lengthSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  private static Signature lengthSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     if (type.kind() == TypeKind.BINARY) {
-      return Signature.scalar(actual, INT);
+      return Signature.scalar(argumentTypes, INT);
     }
     if (!type.isCharacter() && type.kind() != TypeKind.VOID) {
       throw new io.nyala.spi.error.NyalaException(
@@ -382,24 +385,24 @@ final class StringFunctions {
     return Signature.scalar(List.of(STRING), INT);
   }
 
-  private static Signature hexSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 1, 1);
-    DataType type = actual.get(0);
+  private static Signature hexSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 1, 1);
+    DataType type = argumentTypes.get(0);
     DataType parameter =
         type.isInteger() ? BIGINT : type.kind() == TypeKind.BINARY ? BINARY : STRING;
     if (!TypeCoercion.convertible(type, parameter)) {
-      throw Arguments.wrongTypes(name, actual, "hex(bigint)  hex(binary)  hex(string)");
+      throw Arguments.wrongTypes(name, argumentTypes, "hex(bigint)  hex(binary)  hex(string)");
     }
     return Signature.scalar(List.of(parameter), STRING);
   }
 
-  private static Signature fieldSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, Integer.MAX_VALUE);
-    DataType first = actual.get(0);
+  private static Signature fieldSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, Integer.MAX_VALUE);
+    DataType first = argumentTypes.get(0);
     DataType common = first;
-    for (DataType type : actual) {
+    for (DataType type : argumentTypes) {
       if (type.isNested()) {
-        throw Arguments.wrongTypes(name, actual, name + "(a, b, …)");
+        throw Arguments.wrongTypes(name, argumentTypes, name + "(a, b, …)");
       }
       if (type.kind() == first.kind()) {
         common = TypeCoercion.comparisonType(common, type).orElse(common);
@@ -407,7 +410,8 @@ final class StringFunctions {
     }
     DataType compared = common;
     return Signature.scalar(
-        actual.stream().map(type -> type.kind() == first.kind() ? compared : type).toList(), INT);
+        argumentTypes.stream().map(type -> type.kind() == first.kind() ? compared : type).toList(),
+        INT);
   }
 
   private static Expression rewriteField(DataType type, List<Expression> arguments) {
@@ -423,14 +427,14 @@ final class StringFunctions {
     return new Expression.Special(Form.CASE, type, branches);
   }
 
-  private static Signature eltSignature(String name, List<DataType> actual) {
-    Arguments.count(name, actual, 2, Integer.MAX_VALUE);
+  private static Signature eltSignature(String name, List<DataType> argumentTypes) {
+    Arguments.count(name, argumentTypes, 2, Integer.MAX_VALUE);
     SignatureRule texts = StringFunctions::stringsSignature;
-    texts.resolve(name, actual.subList(1, actual.size()));
-    List<DataType> parameters = new ArrayList<>(Collections.nCopies(actual.size(), STRING));
+    texts.resolve(name, argumentTypes.subList(1, argumentTypes.size()));
+    List<DataType> parameters = new ArrayList<>(Collections.nCopies(argumentTypes.size(), STRING));
     parameters.set(0, INT);
-    if (!TypeCoercion.convertible(actual.get(0), INT)) {
-      throw Arguments.wrongTypes(name, actual, "elt(int, string, …)");
+    if (!TypeCoercion.convertible(argumentTypes.get(0), INT)) {
+      throw Arguments.wrongTypes(name, argumentTypes, "elt(int, string, …)");
     }
     return Signature.scalar(parameters, STRING);
   }

@@ -36,36 +36,36 @@ final class UnionFunctions {
   }
 
   private static Signature createUnionSignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    Arguments.count(name, actual, 2, Integer.MAX_VALUE);
-    if (!actual.get(0).isInteger()) {
-      throw Arguments.wrongTypes(name, actual, name + "(int, a, b, …)");
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    Arguments.count(name, argumentTypes, 2, Integer.MAX_VALUE);
+    if (!argumentTypes.get(0).isInteger()) {
+      throw Arguments.wrongTypes(name, argumentTypes, name + "(int, a, b, …)");
     }
-    UnionType type = new UnionType(actual.subList(1, actual.size()));
+    UnionType type = new UnionType(argumentTypes.subList(1, argumentTypes.size()));
     if (constants.get(0) != null) {
       requireTag(type, constants.get(0));
     }
-    return Signature.scalar(actual, type);
+    return Signature.scalar(argumentTypes, type);
   }
 
   private static Signature extractUnionSignature(
-      String name, List<DataType> actual, List<? extends @Nullable Object> constants) {
-    Arguments.count(name, actual, 1, 2);
-    DataType type = actual.get(0);
-    if (actual.size() == 1) {
+      String name, List<DataType> argumentTypes, List<? extends @Nullable Object> constants) {
+    Arguments.count(name, argumentTypes, 1, 2);
+    DataType type = argumentTypes.get(0);
+    if (argumentTypes.size() == 1) {
       if (!hasUnion(type)) {
         throw NestedFunctions.typeMismatchError("No unions found in " + type.hiveName());
       }
-      return Signature.scalar(actual, unionsAsStructs(type));
+      return Signature.scalar(argumentTypes, unionsAsStructs(type));
     }
     Object tag = constants.get(1);
-    if (!(type instanceof UnionType union) || !actual.get(1).isInteger() || tag == null) {
+    if (!(type instanceof UnionType union) || !argumentTypes.get(1).isInteger() || tag == null) {
       throw NestedFunctions.typeMismatchError(
           "Unsupported arguments. Expected a type containing a union or a union and an int"
               + " constant, got: "
-              + actual.stream().map(DataType::hiveName).toList());
+              + argumentTypes.stream().map(DataType::hiveName).toList());
     }
-    return Signature.scalar(actual, union.members().get(requireTag(union, tag)));
+    return Signature.scalar(argumentTypes, union.members().get(requireTag(union, tag)));
   }
 
   private static int requireTag(UnionType type, Object constant) {

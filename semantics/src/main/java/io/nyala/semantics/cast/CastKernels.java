@@ -127,13 +127,15 @@ public final class CastKernels {
     return width == 32 ? (float) result : result;
   }
 
-  /** Converts a decimal of scale {@code from} to another decimal type; NULL if it does not fit. */
+  /**
+   * Converts a decimal of scale {@code fromScale} to another decimal type; NULL if it does not fit.
+   */
   public static void rescale(
-      Int128 value, int from, int precision, int scale, Int128 result, NullFlag nulls) {
+      Int128 value, int fromScale, int precision, int scale, Int128 result, NullFlag nulls) {
     result.set(value);
-    if (from > scale) {
-      result.scaleDown(from - scale);
-    } else if (!result.scaleUp(scale - from)) {
+    if (fromScale > scale) {
+      result.scaleDown(fromScale - scale);
+    } else if (!result.scaleUp(scale - fromScale)) {
       nulls.isNull = true;
       return;
     }
@@ -142,17 +144,17 @@ public final class CastKernels {
     }
   }
 
-  public static long rescale(long value, int from, int precision, int scale, NullFlag nulls) {
+  public static long rescale(long value, int fromScale, int precision, int scale, NullFlag nulls) {
     long result = value;
-    if (from > scale) {
-      long divisor = DecimalKernels.power(from - scale);
+    if (fromScale > scale) {
+      long divisor = DecimalKernels.power(fromScale - scale);
       result = value / divisor;
       long rest = Math.abs(value - result * divisor);
       if (rest >= divisor - rest) {
         result += value < 0 ? -1 : 1;
       }
-    } else if (from < scale) {
-      long factor = DecimalKernels.power(scale - from);
+    } else if (fromScale < scale) {
+      long factor = DecimalKernels.power(scale - fromScale);
       if (Math.multiplyHigh(value, factor) != value * factor >> 63) {
         nulls.isNull = true;
         return 0;

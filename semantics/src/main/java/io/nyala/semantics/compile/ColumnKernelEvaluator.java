@@ -42,17 +42,17 @@ final class ColumnKernelEvaluator implements ExpressionEvaluator {
   }
 
   @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] kept) {
-    return selectTrue(project(batch, rows, count), rows, count, kept);
+  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
+    return selectTrue(project(batch, rows, count), rows, count, selectedRows);
   }
 
   /** Finds the rows for which a BOOLEAN column is true. Returns their number. */
-  static int selectTrue(Vector result, int[] rows, int count, int[] kept) {
+  static int selectTrue(Vector result, int[] rows, int count, int[] selectedRows) {
     VectorView view = VectorView.of(result);
     int found = 0;
     for (int i = 0; i < count; i++) {
       if (!view.isNull(i) && view.getLong(i) != 0) {
-        kept[found++] = rows[i];
+        selectedRows[found++] = rows[i];
       }
     }
     return found;

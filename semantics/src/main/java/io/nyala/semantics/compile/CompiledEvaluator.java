@@ -252,29 +252,30 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   }
 
   @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] kept) {
+  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
     DictionaryVector dictionary = singleDictionaryInput(batch);
     if (dictionary != null
         && (dictionary.dictionary() == lastDictionary || dictionary.dictionary().size() <= count)) {
-      return filterEntries(dictionary, rows, count, kept);
+      return filterEntries(dictionary, rows, count, selectedRows);
     }
     VectorView[] views = views(batch);
     RowProgram program = program(isFlat(views, batch.size()), true, count);
     if (program == null) {
-      return getOrCreateInterpreters().get(0).filter(batch, rows, count, kept);
+      return getOrCreateInterpreters().get(0).filter(batch, rows, count, selectedRows);
     }
     program.begin(views, batch.size());
-    return program.filter(rows, count, kept);
+    return program.filter(rows, count, selectedRows);
   }
 
-  private int filterEntries(DictionaryVector dictionary, int[] rows, int count, int[] kept) {
+  private int filterEntries(
+      DictionaryVector dictionary, int[] rows, int count, int[] selectedRows) {
     FlatVector entries = dictionary.dictionary();
     if (entries != lastDictionary) {
       switchDictionary(entries);
     }
     int[] ids = dictionary.ids();
     byte[] known = resultsByEntry;
-    int open = 0;
+    int pendingCount = 0;
     for (int i = 0; i < count; i++) {
       int id = ids[rows[i]];
       if (known[id] == UNKNOWN) {
@@ -282,33 +283,33 @@ final class CompiledEvaluator implements ExpressionEvaluator {
         if (pendingEntries.length < entries.size()) {
           pendingEntries = new int[entries.size()];
         }
-        pendingEntries[open++] = id;
+        pendingEntries[pendingCount++] = id;
       }
     }
-    if (open > 0) {
-      evaluateEntries(entries, open);
+    if (pendingCount > 0) {
+      evaluateEntries(entries, pendingCount);
     }
     int found = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       if (known[ids[row]] == TRUE) {
-        kept[found++] = row;
+        selectedRows[found++] = row;
       }
     }
     return found;
   }
 
-  private void evaluateEntries(FlatVector entries, int open) {
-    RowProgram program = program(true, true, open);
+  private void evaluateEntries(FlatVector entries, int pendingCount) {
+    RowProgram program = program(true, true, pendingCount);
     int found;
     if (program == null) {
       found =
           getOrCreateInterpreters()
               .get(0)
-              .filter(entryBatch(entries), pendingEntries, open, pendingEntries);
+              .filter(entryBatch(entries), pendingEntries, pendingCount, pendingEntries);
     } else {
       program.begin(viewOf(entries), entries.size());
-      found = program.filter(pendingEntries, open, pendingEntries);
+      found = program.filter(pendingEntries, pendingCount, pendingEntries);
     }
     for (int i = 0; i < found; i++) {
       resultsByEntry[pendingEntries[i]] = TRUE;

@@ -44,10 +44,10 @@ final class EvaluatingProcessor implements BatchProcessor {
   @Override
   public VectorBatch project(VectorBatch batch, int[] selected, int count) {
     Vector[] columns = new Vector[outputColumnCount];
-    long made = 0;
+    long createdBytes = 0;
     for (ProjectionStep projection : projections) {
-      made += projection.project(batch, selected, count, columns);
-      if (made > BytesBuilder.GROUP_LIMIT) {
+      createdBytes += projection.project(batch, selected, count, columns);
+      if (createdBytes > BytesBuilder.GROUP_LIMIT) {
         throw BytesBuilder.groupTooLarge();
       }
     }

@@ -11,8 +11,8 @@ interface ExpressionEvaluator {
   /**
    * Finds the rows for which the expression is true.
    *
-   * @param kept receives these rows in order; may be the same array as {@code rows}
+   * @param selectedRows receives these rows in order; may be the same array as {@code rows}
    * @return the number of rows found
    */
-  int filter(VectorBatch batch, int[] rows, int count, int[] kept);
+  int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows);
 }

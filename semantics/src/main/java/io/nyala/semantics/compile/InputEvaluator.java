@@ -31,7 +31,7 @@ record InputEvaluator(Expression expression) implements ExpressionEvaluator {
   }
 
   @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] kept) {
-    return ColumnKernelEvaluator.selectTrue(project(batch, rows, count), rows, count, kept);
+  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
+    return ColumnKernelEvaluator.selectTrue(project(batch, rows, count), rows, count, selectedRows);
   }
 }

@@ -25,12 +25,12 @@ final class InterpretedEvaluator implements ExpressionEvaluator {
   }
 
   @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] kept) {
+  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
     VectorView result = VectorView.of(project(batch, rows, count));
     int found = 0;
     for (int i = 0; i < count; i++) {
       if (!result.isNull(i) && result.getLong(i) != 0) {
-        kept[found++] = rows[i];
+        selectedRows[found++] = rows[i];
       }
     }
     return found;

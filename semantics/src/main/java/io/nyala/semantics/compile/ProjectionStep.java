@@ -45,12 +45,12 @@ sealed interface ProjectionStep {
     @Override
     public long project(VectorBatch batch, int[] rows, int count, Vector[] columns) {
       Vector[] results = evaluator.projectAll(batch, rows, count);
-      long made = 0;
+      long createdBytes = 0;
       for (int i = 0; i < results.length; i++) {
         columns[outputs.get(i)] = results[i];
-        made += ValueBytes.ownedBytes(results[i]);
+        createdBytes += ValueBytes.ownedBytes(results[i]);
       }
-      return made;
+      return createdBytes;
     }
   }
 }

@@ -39,10 +39,10 @@ public abstract class RowProgram {
   }
 
   /**
-   * Stores the rows for which the expression is true in {@code kept}, which may be the same array
-   * as {@code rows}. Returns their number.
+   * Stores the rows for which the expression is true in {@code selectedRows}, which may be the same
+   * array as {@code rows}. Returns their number.
    */
-  public int filter(int[] rows, int count, int[] kept) {
+  public int filter(int[] rows, int count, int[] selectedRows) {
     throw new IllegalStateException("filter was called on a program that only projects");
   }
 }

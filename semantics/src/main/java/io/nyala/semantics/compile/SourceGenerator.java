@@ -191,12 +191,13 @@ final class SourceGenerator {
     return generateOnce(expression, body, () -> generateNode(expression, body, true));
   }
 
-  private GeneratedValue generateChild(Expression expression, MethodBody body, boolean large) {
+  private GeneratedValue generateChild(
+      Expression expression, MethodBody body, boolean isLargeParent) {
     return generateOnce(
         expression,
         body,
         () ->
-            large && countNodes(expression) > MAX_INLINE_CHILD_NODES
+            isLargeParent && countNodes(expression) > MAX_INLINE_CHILD_NODES
                 ? generateInOwnMethod(expression, body)
                 : generateNode(expression, body, false));
   }
@@ -241,8 +242,8 @@ final class SourceGenerator {
   }
 
   private GeneratedValue generateNode(Expression expression, MethodBody body, boolean methodRoot) {
-    boolean large = countNodes(expression) > MAX_NODES_PER_METHOD;
-    if (large && !methodRoot) {
+    boolean isLargeParent = countNodes(expression) > MAX_NODES_PER_METHOD;
+    if (isLargeParent && !methodRoot) {
       return generateInOwnMethod(expression, body);
     }
     if (expression instanceof Expression.ColumnReference column) {
@@ -259,10 +260,10 @@ final class SourceGenerator {
       if (from.kind() == TypeKind.VOID) {
         // The input is evaluated although the result is NULL, because it may throw, as an assertion
         // does.
-        generateChild(cast.input(), body, large);
+        generateChild(cast.input(), body, isLargeParent);
         return generateLiteral(new Literal(cast.type(), null));
       }
-      GeneratedValue input = generateChild(cast.input(), body, large);
+      GeneratedValue input = generateChild(cast.input(), body, isLargeParent);
       Kernel kernel = CastRules.kernel(from, cast.type());
       return kernel == null
           ? input
@@ -272,13 +273,13 @@ final class SourceGenerator {
       List<GeneratedValue> arguments = new ArrayList<>();
       List<DataType> types = new ArrayList<>();
       for (Expression argument : call.arguments()) {
-        arguments.add(generateChild(argument, body, large));
+        arguments.add(generateChild(argument, body, isLargeParent));
         types.add(argument.type());
       }
       Kernel kernel = BuiltInFunctions.registry().get(call.name()).kernel(types, call.type());
       return generateCall(kernel, arguments, types, call.type(), body);
     }
-    return generateSpecialForm((Special) expression, body, large);
+    return generateSpecialForm((Special) expression, body, isLargeParent);
   }
 
   private String declareConstant(Class<?> type, Object value) {
@@ -356,10 +357,10 @@ final class SourceGenerator {
     return name;
   }
 
-  private static String assign(DataType type, String place, String value) {
+  private static String assign(DataType type, String resultVariable, String value) {
     return Kernel.javaType(type).isPrimitive()
-        ? place + " = " + value + ";"
-        : place + ".set(" + value + ");";
+        ? resultVariable + " = " + value + ";"
+        : resultVariable + ".set(" + value + ");";
   }
 
   private GeneratedValue generateCall(
@@ -368,7 +369,7 @@ final class SourceGenerator {
       List<DataType> types,
       DataType result,
       MethodBody body) {
-    String place = declareResultVariable(result, body);
+    String resultVariable = declareResultVariable(result, body);
     List<String> nulls = new ArrayList<>();
     for (GeneratedValue argument : arguments) {
       if (argument.mayBeNull() && !kernel.nullAware()) {
@@ -384,7 +385,7 @@ final class SourceGenerator {
     if (!nulls.isEmpty()) {
       body.line("if (!" + isNull + ") {");
     }
-    String parameters = generateParameters(kernel, arguments, types, result, place, body);
+    String parameters = generateParameters(kernel, arguments, types, result, resultVariable, body);
     String invocation =
         kernel.method().getDeclaringClass().getCanonicalName()
             + "."
@@ -393,7 +394,7 @@ final class SourceGenerator {
             + parameters
             + ");";
     boolean returns = kernel.method().getReturnType() != void.class;
-    body.line(returns ? place + " = " + invocation : invocation);
+    body.line(returns ? resultVariable + " = " + invocation : invocation);
     body.code.append(pendingResultCode);
     pendingResultCode = "";
     if (kernel.nullable()) {
@@ -402,7 +403,7 @@ final class SourceGenerator {
     if (!nulls.isEmpty()) {
       body.line("}");
     }
-    return new GeneratedValue(isNull, place);
+    return new GeneratedValue(isNull, resultVariable);
   }
 
   /**
@@ -416,7 +417,7 @@ final class SourceGenerator {
       List<GeneratedValue> arguments,
       List<DataType> types,
       DataType result,
-      String place,
+      String resultVariable,
       MethodBody body) {
     Class<?>[] parameterTypes = kernel.method().getParameterTypes();
     List<String> list = new ArrayList<>();
@@ -441,7 +442,7 @@ final class SourceGenerator {
         case CONSTANT -> list.add(String.valueOf(kernel.constants().get(constant++)));
         case CONTEXT -> list.add("context");
         case STATE -> list.add(declareField(type, "s"));
-        case RESULT -> list.add(resultHolder(type, result, place, body));
+        case RESULT -> list.add(resultHolder(type, result, resultVariable, body));
         case NULL_FLAG -> {
           body.line("nf.isNull = false;");
           list.add("nf");
@@ -487,39 +488,42 @@ final class SourceGenerator {
     return name;
   }
 
-  private String resultHolder(Class<?> parameter, DataType result, String place, MethodBody body) {
+  private String resultHolder(
+      Class<?> parameter, DataType result, String resultVariable, MethodBody body) {
     Class<?> java = Kernel.javaType(result);
     if (parameter == java) {
-      return place;
+      return resultVariable;
     }
     if (parameter == Int128.class) {
       String wide = declareField(Int128.class, "w");
-      pendingResultCode = place + " = " + wide + ".low;\n";
+      pendingResultCode = resultVariable + " = " + wide + ".low;\n";
       return wide;
     }
     String builder = declareField(parameter, "b");
     body.line(builder + ".reset();");
-    pendingResultCode = place + ".set(" + builder + ".array(), 0, " + builder + ".size());\n";
+    pendingResultCode =
+        resultVariable + ".set(" + builder + ".array(), 0, " + builder + ".size());\n";
     return builder;
   }
 
-  private GeneratedValue generateSpecialForm(Special node, MethodBody body, boolean large) {
+  private GeneratedValue generateSpecialForm(Special node, MethodBody body, boolean isLargeParent) {
     List<Expression> arguments = node.arguments();
     return switch (node.form()) {
-      case AND -> generateAndOr(arguments, body, large, false);
-      case OR -> generateAndOr(arguments, body, large, true);
+      case AND -> generateAndOr(arguments, body, isLargeParent, false);
+      case OR -> generateAndOr(arguments, body, isLargeParent, true);
       case NOT -> {
-        GeneratedValue input = generateChild(arguments.get(0), body, large);
+        GeneratedValue input = generateChild(arguments.get(0), body, isLargeParent);
         yield new GeneratedValue(input.isNull(), "(!" + input.value() + ")");
       }
       case IS_NULL ->
-          new GeneratedValue("false", generateChild(arguments.get(0), body, large).isNull());
+          new GeneratedValue(
+              "false", generateChild(arguments.get(0), body, isLargeParent).isNull());
       case IS_NOT_NULL ->
           new GeneratedValue(
-              "false", "(!" + generateChild(arguments.get(0), body, large).isNull() + ")");
-      case CASE -> generateCase(node, body, large);
-      case COALESCE -> generateCoalesce(node, body, large);
-      case IN -> generateIn(node, body, large);
+              "false", "(!" + generateChild(arguments.get(0), body, isLargeParent).isNull() + ")");
+      case CASE -> generateCase(node, body, isLargeParent);
+      case COALESCE -> generateCoalesce(node, body, isLargeParent);
+      case IN -> generateIn(node, body, isLargeParent);
     };
   }
 
@@ -528,7 +532,7 @@ final class SourceGenerator {
    * result.
    */
   private GeneratedValue generateAndOr(
-      List<Expression> arguments, MethodBody body, boolean large, boolean deciding) {
+      List<Expression> arguments, MethodBody body, boolean isLargeParent, boolean decidingValue) {
     String decided = "d" + nextNameNumber++;
     String sawNull = "n" + nextNameNumber++;
     body.line("boolean " + decided + " = false;");
@@ -538,8 +542,8 @@ final class SourceGenerator {
       if (i > 0) {
         body.open("if (!" + decided + ")");
       }
-      GeneratedValue value = generateChild(arguments.get(i), body, large);
-      String test = deciding ? value.value() : "!" + value.value();
+      GeneratedValue value = generateChild(arguments.get(i), body, isLargeParent);
+      String test = decidingValue ? value.value() : "!" + value.value();
       if (value.mayBeNull()) {
         mayBeNull = true;
         body.line("if (" + value.isNull() + ") {");
@@ -555,61 +559,69 @@ final class SourceGenerator {
       }
     }
     if (!mayBeNull) {
-      return new GeneratedValue("false", deciding ? decided : "(!" + decided + ")");
+      return new GeneratedValue("false", decidingValue ? decided : "(!" + decided + ")");
     }
     body.line("if (" + decided + ") {\n" + sawNull + " = false;\n}");
-    return new GeneratedValue(sawNull, deciding ? decided : "(!" + decided + ")");
+    return new GeneratedValue(sawNull, decidingValue ? decided : "(!" + decided + ")");
   }
 
-  private GeneratedValue generateCase(Special node, MethodBody body, boolean large) {
-    String place = declareResultVariable(node.type(), body);
+  private GeneratedValue generateCase(Special node, MethodBody body, boolean isLargeParent) {
+    String resultVariable = declareResultVariable(node.type(), body);
     String isNull = "n" + nextNameNumber++;
     body.line("boolean " + isNull + " = false;");
     List<Expression> arguments = node.arguments();
     for (int i = 0; i + 1 < arguments.size(); i += 2) {
-      GeneratedValue condition = generateChild(arguments.get(i), body, large);
+      GeneratedValue condition = generateChild(arguments.get(i), body, isLargeParent);
       String test =
           condition.mayBeNull()
               ? "!" + condition.isNull() + " && " + condition.value()
               : condition.value();
       body.open("if (" + test + ")");
-      generateBranch(node.type(), arguments.get(i + 1), body, large, place, isNull);
+      generateBranch(
+          node.type(), arguments.get(i + 1), body, isLargeParent, resultVariable, isNull);
       body.close();
       body.open("else");
     }
-    generateBranch(node.type(), arguments.get(arguments.size() - 1), body, large, place, isNull);
+    generateBranch(
+        node.type(),
+        arguments.get(arguments.size() - 1),
+        body,
+        isLargeParent,
+        resultVariable,
+        isNull);
     for (int i = 0; i + 1 < arguments.size(); i += 2) {
       body.close();
     }
-    return new GeneratedValue(isNull, place);
+    return new GeneratedValue(isNull, resultVariable);
   }
 
   private void generateBranch(
       DataType type,
       Expression value,
       MethodBody body,
-      boolean large,
-      String place,
+      boolean isLargeParent,
+      String resultVariable,
       String isNull) {
-    GeneratedValue result = generateChild(value, body, large);
+    GeneratedValue result = generateChild(value, body, isLargeParent);
     body.line(isNull + " = " + result.isNull() + ";");
-    body.line(assign(type, place, result.value()));
+    body.line(assign(type, resultVariable, result.value()));
   }
 
-  private GeneratedValue generateCoalesce(Special node, MethodBody body, boolean large) {
-    String place = declareResultVariable(node.type(), body);
+  private GeneratedValue generateCoalesce(Special node, MethodBody body, boolean isLargeParent) {
+    String resultVariable = declareResultVariable(node.type(), body);
     String isNull = "n" + nextNameNumber++;
     body.line("boolean " + isNull + ";");
-    generateBranch(node.type(), node.arguments().get(0), body, large, place, isNull);
+    generateBranch(
+        node.type(), node.arguments().get(0), body, isLargeParent, resultVariable, isNull);
     for (Expression argument : node.arguments().subList(1, node.arguments().size())) {
       body.open("if (" + isNull + ")");
-      generateBranch(node.type(), argument, body, large, place, isNull);
+      generateBranch(node.type(), argument, body, isLargeParent, resultVariable, isNull);
       body.close();
     }
-    return new GeneratedValue(isNull, place);
+    return new GeneratedValue(isNull, resultVariable);
   }
 
-  private GeneratedValue generateIn(Special node, MethodBody body, boolean large) {
+  private GeneratedValue generateIn(Special node, MethodBody body, boolean isLargeParent) {
     List<Literal> literals = new ArrayList<>();
     boolean hasNull = false;
     for (Expression candidate : node.arguments().subList(1, node.arguments().size())) {
@@ -620,7 +632,7 @@ final class SourceGenerator {
         literals.add(literal);
       }
     }
-    GeneratedValue value = generateChild(node.arguments().get(0), body, large);
+    GeneratedValue value = generateChild(node.arguments().get(0), body, isLargeParent);
     String set = declareConstant(LiteralSet.class, new LiteralSet(literals));
     String found = declareResultVariable(DataType.BOOLEAN, body);
     String contains = found + " = " + set + ".contains(" + value.value() + ");";

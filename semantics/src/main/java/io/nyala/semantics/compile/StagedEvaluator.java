@@ -75,7 +75,7 @@ final class StagedEvaluator implements ExpressionEvaluator {
   }
 
   @Override
-  public int filter(VectorBatch batch, int[] rows, int count, int[] kept) {
+  public int filter(VectorBatch batch, int[] rows, int count, int[] selectedRows) {
     int[] found = new int[count];
     int matches;
     try {
@@ -84,10 +84,10 @@ final class StagedEvaluator implements ExpressionEvaluator {
               withPartResults(batch, rows, count), allPositions(count), count, found);
     } catch (NyalaException e) {
       rethrowUnlessCausedByValue(e, count);
-      return fallbackInterpreter.filter(batch, rows, count, kept);
+      return fallbackInterpreter.filter(batch, rows, count, selectedRows);
     }
     for (int i = 0; i < matches; i++) {
-      kept[i] = rows[found[i]];
+      selectedRows[i] = rows[found[i]];
     }
     return matches;
   }
@@ -100,8 +100,8 @@ final class StagedEvaluator implements ExpressionEvaluator {
    */
   private static void rethrowUnlessCausedByValue(NyalaException e, int rows) {
     boolean tooLarge = e.code() == ErrorCode.BATCH_TOO_LARGE && rows == 1;
-    boolean ofValue = e.code().kind() == ErrorKind.USER && e.code() != ErrorCode.CANCELED;
-    if (!tooLarge && !ofValue) {
+    boolean causedByValue = e.code().kind() == ErrorKind.USER && e.code() != ErrorCode.CANCELED;
+    if (!tooLarge && !causedByValue) {
       throw e;
     }
   }

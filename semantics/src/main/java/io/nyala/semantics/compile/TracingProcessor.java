@@ -81,9 +81,9 @@ final class TracingProcessor implements BatchProcessor {
 
   private NyalaException withOrigin(
       NyalaException failure, List<Expression> expressions, VectorBatch rows) {
-    boolean ofValue =
+    boolean causedByValue =
         failure.code().kind() == ErrorKind.USER && failure.code() != ErrorCode.CANCELED;
-    if (!ofValue || !failure.origin().isEmpty()) {
+    if (!causedByValue || !failure.origin().isEmpty()) {
       return failure;
     }
     try {

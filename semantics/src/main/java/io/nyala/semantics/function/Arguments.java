@@ -44,13 +44,16 @@ public final class Arguments {
   }
 
   /** Throws unless the number of arguments lies in the given range. */
-  public static void count(String name, List<? extends DataType> actual, int least, int most) {
+  public static void count(
+      String name, List<? extends DataType> actual, int minCount, int maxCount) {
     int n = actual.size();
-    if (n < least || n > most) {
+    if (n < minCount || n > maxCount) {
       String expected =
-          least == most
-              ? String.valueOf(least)
-              : most == Integer.MAX_VALUE ? "at least " + least : least + " to " + most;
+          minCount == maxCount
+              ? String.valueOf(minCount)
+              : maxCount == Integer.MAX_VALUE
+                  ? "at least " + minCount
+                  : minCount + " to " + maxCount;
       throw wrongCount(name, expected, n);
     }
   }

@@ -272,7 +272,7 @@ public final class HiveHashes {
     return (decimal.scale() < 0 ? decimal.setScale(0) : decimal).hashCode();
   }
 
-  private static int bytesHash(ByteRange value, int first) {
+  private static int hashBytes(ByteRange value, int first) {
     int hash = first;
     for (int i = 0; i < value.length; i++) {
       hash = 31 * hash + value.at(i);
@@ -282,17 +282,17 @@ public final class HiveHashes {
 
   @NullAware
   public static long javaText(ByteRange value, boolean isNull) {
-    return isNull ? 0 : bytesHash(value, 0);
+    return isNull ? 0 : hashBytes(value, 0);
   }
 
   @NullAware
   public static long javaChar(ByteRange value, boolean isNull) {
-    return isNull ? 0 : bytesHash(value, 1);
+    return isNull ? 0 : hashBytes(value, 1);
   }
 
   @NullAware
   public static long javaBinary(ByteRange value, boolean isNull) {
-    return isNull ? 0 : bytesHash(value, 1);
+    return isNull ? 0 : hashBytes(value, 1);
   }
 
   @NullAware

@@ -197,36 +197,39 @@ public final class Interpreter {
   }
 
   /**
-   * Evaluates AND or OR. A row is decided as soon as one argument equals {@code deciding}: false
-   * for AND, true for OR. Each argument is evaluated only for the rows that are still undecided.
+   * Evaluates AND or OR. A row is decided as soon as one argument equals {@code decidingValue}:
+   * false for AND, true for OR. Each argument is evaluated only for the rows that are still
+   * undecided.
    */
-  private Vector evaluateAndOr(List<Expression> arguments, VectorBatch batch, boolean deciding) {
+  private Vector evaluateAndOr(
+      List<Expression> arguments, VectorBatch batch, boolean decidingValue) {
     int size = batch.size();
     FlatVectorBuilder result = new FlatVectorBuilder(DataType.BOOLEAN, size);
     boolean[] sawNull = new boolean[size];
-    int[] open = allRows(size);
+    int[] undecidedRows = allRows(size);
     int count = size;
     for (Expression argument : arguments) {
-      VectorView view = VectorView.of(evaluate(argument, LazyRowViews.select(batch, open, count)));
+      VectorView view =
+          VectorView.of(evaluate(argument, LazyRowViews.select(batch, undecidedRows, count)));
       int kept = 0;
       int[] next = new int[count];
       for (int i = 0; i < count; i++) {
         boolean isNull = view.isNull(i);
-        if (!isNull && view.getLong(i) == TRUE == deciding) {
-          result.setLong(open[i], deciding ? TRUE : 0);
+        if (!isNull && view.getLong(i) == TRUE == decidingValue) {
+          result.setLong(undecidedRows[i], decidingValue ? TRUE : 0);
         } else {
-          sawNull[open[i]] |= isNull;
-          next[kept++] = open[i];
+          sawNull[undecidedRows[i]] |= isNull;
+          next[kept++] = undecidedRows[i];
         }
       }
-      open = next;
+      undecidedRows = next;
       count = kept;
     }
     for (int i = 0; i < count; i++) {
-      if (sawNull[open[i]]) {
-        result.setNull(open[i]);
+      if (sawNull[undecidedRows[i]]) {
+        result.setNull(undecidedRows[i]);
       } else {
-        result.setLong(open[i], deciding ? 0 : TRUE);
+        result.setLong(undecidedRows[i], decidingValue ? 0 : TRUE);
       }
     }
     return result.build();
@@ -265,10 +268,10 @@ public final class Interpreter {
   private Vector evaluateCase(Expression.Special node, VectorBatch batch) {
     List<Expression> arguments = node.arguments();
     FlatVectorBuilder result = new FlatVectorBuilder(node.type(), batch.size());
-    int[] open = allRows(batch.size());
+    int[] undecidedRows = allRows(batch.size());
     int count = batch.size();
     for (int branch = 0; branch + 1 < arguments.size(); branch += 2) {
-      VectorBatch rows = LazyRowViews.select(batch, open, count);
+      VectorBatch rows = LazyRowViews.select(batch, undecidedRows, count);
       VectorView condition = VectorView.of(evaluate(arguments.get(branch), rows));
       int[] taken = new int[count];
       int[] left = new int[count];
@@ -276,16 +279,16 @@ public final class Interpreter {
       int leftCount = 0;
       for (int i = 0; i < count; i++) {
         if (!condition.isNull(i) && condition.getLong(i) == TRUE) {
-          taken[takenCount++] = open[i];
+          taken[takenCount++] = undecidedRows[i];
         } else {
-          left[leftCount++] = open[i];
+          left[leftCount++] = undecidedRows[i];
         }
       }
       evaluateBranch(result, arguments.get(branch + 1), batch, taken, takenCount);
-      open = left;
+      undecidedRows = left;
       count = leftCount;
     }
-    evaluateBranch(result, arguments.get(arguments.size() - 1), batch, open, count);
+    evaluateBranch(result, arguments.get(arguments.size() - 1), batch, undecidedRows, count);
     return result.build();
   }
 
@@ -304,26 +307,26 @@ public final class Interpreter {
 
   private Vector evaluateCoalesce(Expression.Special node, VectorBatch batch) {
     FlatVectorBuilder result = new FlatVectorBuilder(node.type(), batch.size());
-    int[] open = allRows(batch.size());
+    int[] undecidedRows = allRows(batch.size());
     int count = batch.size();
     for (Expression argument : node.arguments()) {
-      Vector values = evaluate(argument, LazyRowViews.select(batch, open, count));
+      Vector values = evaluate(argument, LazyRowViews.select(batch, undecidedRows, count));
       chargeIntermediate(values);
       VectorView view = VectorView.of(values);
       int[] left = new int[count];
       int leftCount = 0;
       for (int i = 0; i < count; i++) {
         if (view.isNull(i)) {
-          left[leftCount++] = open[i];
+          left[leftCount++] = undecidedRows[i];
         } else {
-          result.copy(open[i], view, i);
+          result.copy(undecidedRows[i], view, i);
         }
       }
-      open = left;
+      undecidedRows = left;
       count = leftCount;
     }
     for (int i = 0; i < count; i++) {
-      result.setNull(open[i]);
+      result.setNull(undecidedRows[i]);
     }
     return result.build();
   }

@@ -252,13 +252,13 @@ public final class DecimalKernels {
   }
 
   /**
-   * Rounds a value of scale {@code from} to the result's scale. The result is NULL if it has too
-   * many digits.
+   * Rounds a value of scale {@code fromScale} to the result's scale. The result is NULL if it has
+   * too many digits.
    */
-  static void roundToScale(Int128 value, int from, int precision, int scale, NullFlag nulls) {
-    if (from > scale) {
-      value.scaleDown(from - scale);
-    } else if (!value.scaleUp(scale - from)) {
+  static void roundToScale(Int128 value, int fromScale, int precision, int scale, NullFlag nulls) {
+    if (fromScale > scale) {
+      value.scaleDown(fromScale - scale);
+    } else if (!value.scaleUp(scale - fromScale)) {
       nulls.isNull = true;
       return;
     }

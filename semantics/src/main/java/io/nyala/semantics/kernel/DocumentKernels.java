@@ -14,15 +14,15 @@ public final class DocumentKernels {
   /** Caches the last JSON path. Not thread-safe; each call site has its own instance. */
   public static final class CompiledPath {
     private final ByteRange lastText = new ByteRange();
-    private boolean known;
+    private boolean hasCachedPath;
     private @Nullable JsonPath path;
 
     @Nullable JsonPath path(ByteRange text) {
-      if (!known || !ByteRange.equal(text, lastText)) {
+      if (!hasCachedPath || !ByteRange.equal(text, lastText)) {
         byte[] copy = text.toByteArray();
         lastText.set(copy, 0, copy.length);
         path = JsonPath.parse(text.toString());
-        known = true;
+        hasCachedPath = true;
       }
       return path;
     }

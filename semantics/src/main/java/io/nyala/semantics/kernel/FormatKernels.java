@@ -26,7 +26,7 @@ public final class FormatKernels {
    * Maximum length of the flags and widths of one format specifier. The JDK takes quadratic time to
    * reject longer specifiers.
    */
-  private static final int MAX_SPECIFIER = 100;
+  private static final int MAX_SPECIFIER_LENGTH = 100;
 
   private static final Pattern WIDTH =
       Pattern.compile("%(?:\\d+\\$|<)?[-#+ 0,(]*(\\d+)?(?:\\.(\\d+))?");
@@ -42,7 +42,7 @@ public final class FormatKernels {
     private long lastDigits = -1;
     private @Nullable DecimalFormat format;
 
-    private DecimalFormat digits(long digits) {
+    private DecimalFormat forDigits(long digits) {
       DecimalFormat current = format;
       if (current == null || digits != lastDigits) {
         if (digits < 0 || digits > MAX_DIGITS) {
@@ -63,7 +63,7 @@ public final class FormatKernels {
       return current;
     }
 
-    private DecimalFormat pattern(ByteRange pattern) {
+    private DecimalFormat forPattern(ByteRange pattern) {
       DecimalFormat current = format;
       if (current == null || !ByteRange.equal(pattern, lastPattern)) {
         byte[] copy = pattern.toByteArray();
@@ -97,32 +97,32 @@ public final class FormatKernels {
 
   public static void formatNumber(
       long value, long digits, NumberFormat state, BytesBuilder result) {
-    result.append(state.digits(digits).format(value));
+    result.append(state.forDigits(digits).format(value));
   }
 
   public static void formatNumber(
       double value, long digits, NumberFormat state, BytesBuilder result) {
-    result.append(state.digits(digits).format(value));
+    result.append(state.forDigits(digits).format(value));
   }
 
   public static void formatNumber(
       Int128 value, long digits, int scale, NumberFormat state, BytesBuilder result) {
-    result.append(state.digits(digits).format(new BigDecimal(value.toBigInteger(), scale)));
+    result.append(state.forDigits(digits).format(new BigDecimal(value.toBigInteger(), scale)));
   }
 
   public static void formatNumber(
       long value, ByteRange pattern, NumberFormat state, BytesBuilder result) {
-    result.append(state.pattern(pattern).format(value));
+    result.append(state.forPattern(pattern).format(value));
   }
 
   public static void formatNumber(
       double value, ByteRange pattern, NumberFormat state, BytesBuilder result) {
-    result.append(state.pattern(pattern).format(value));
+    result.append(state.forPattern(pattern).format(value));
   }
 
   public static void formatNumber(
       Int128 value, ByteRange pattern, int scale, NumberFormat state, BytesBuilder result) {
-    result.append(state.pattern(pattern).format(new BigDecimal(value.toBigInteger(), scale)));
+    result.append(state.forPattern(pattern).format(new BigDecimal(value.toBigInteger(), scale)));
   }
 
   /**
@@ -143,7 +143,7 @@ public final class FormatKernels {
     checkWidths(pattern);
     @Nullable Object[] values = new Object[parts.length - 2];
     for (int i = 0; i < values.length; i++) {
-      values[i] = isNull[i + 2] ? null : value(parts[0].at(i), parts[i + 2]);
+      values[i] = isNull[i + 2] ? null : parseValue(parts[0].at(i), parts[i + 2]);
     }
     try (Formatter formatter = new Formatter(new LimitedText(), Locale.US)) {
       result.append(formatter.format(pattern, values).toString());
@@ -197,7 +197,7 @@ public final class FormatKernels {
     }
   }
 
-  private static Object value(byte letter, ByteRange text) {
+  private static Object parseValue(byte letter, ByteRange text) {
     String value = text.toString();
     return switch (letter) {
       case 'B' -> Boolean.valueOf(value);
@@ -218,13 +218,13 @@ public final class FormatKernels {
   private static void checkWidths(String pattern) {
     Matcher matcher = WIDTH.matcher(pattern);
     while (matcher.find()) {
-      if (matcher.end() - matcher.start() > MAX_SPECIFIER) {
+      if (matcher.end() - matcher.start() > MAX_SPECIFIER_LENGTH) {
         throw new NyalaException(
             ErrorCode.SEMANTIC_ERROR,
             "printf: the flags and widths at position "
                 + (matcher.start() + 1)
                 + " of the format have more than "
-                + MAX_SPECIFIER
+                + MAX_SPECIFIER_LENGTH
                 + " characters. Write each flag once");
       }
       for (int group = 1; group <= 2; group++) {

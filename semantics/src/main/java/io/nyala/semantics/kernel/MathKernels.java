@@ -279,7 +279,7 @@ public final class MathKernels {
     return value;
   }
 
-  private static long roundLong(long value, long digits, boolean even) {
+  private static long roundLong(long value, long digits, boolean halfEven) {
     if (digits >= 0) {
       return value;
     }
@@ -290,15 +290,15 @@ public final class MathKernels {
     long whole = value / unit;
     long rest = Math.abs(value % unit);
     long half = unit / 2;
-    if (rest > half || rest == half && (!even || (whole & 1) != 0)) {
+    if (rest > half || rest == half && (!halfEven || (whole & 1) != 0)) {
       whole += value < 0 ? -1 : 1;
     }
     return whole * unit;
   }
 
   public static void roundDecimal(
-      Int128 value, int from, int precision, int scale, Int128 result, NullFlag nulls) {
-    roundDecimal(value, 0, from, precision, scale, result, nulls);
+      Int128 value, int fromScale, int precision, int scale, Int128 result, NullFlag nulls) {
+    roundDecimal(value, 0, fromScale, precision, scale, result, nulls);
   }
 
   /**
@@ -308,42 +308,42 @@ public final class MathKernels {
   public static void roundDecimal(
       Int128 value,
       long digits,
-      int from,
+      int fromScale,
       int precision,
       int scale,
       Int128 result,
       NullFlag nulls) {
     result.set(value);
-    int cut = (int) Math.min(39, Math.max(0, from - digits));
+    int cut = (int) Math.min(39, Math.max(0, fromScale - digits));
     result.scaleDown(cut);
-    finishRounded(from - cut, result, precision, scale, nulls);
+    finishRounded(fromScale - cut, result, precision, scale, nulls);
   }
 
   public static void broundDecimal(
       Int128 value,
-      int from,
+      int fromScale,
       int precision,
       int scale,
       DecimalScratch scratch,
       Int128 result,
       NullFlag nulls) {
-    broundDecimal(value, 0, from, precision, scale, scratch, result, nulls);
+    broundDecimal(value, 0, fromScale, precision, scale, scratch, result, nulls);
   }
 
   public static void broundDecimal(
       Int128 value,
       long digits,
-      int from,
+      int fromScale,
       int precision,
       int scale,
       DecimalScratch scratch,
       Int128 result,
       NullFlag nulls) {
-    if (from - digits > 38) {
+    if (fromScale - digits > 38) {
       result.set(0);
       return;
     }
-    int cut = (int) Math.max(0, from - digits);
+    int cut = (int) Math.max(0, fromScale - digits);
     truncate(value, cut, scratch, result);
     // Compare twice the remainder with the unit.
     Int128 rest = scratch.left;
@@ -357,7 +357,7 @@ public final class MathKernels {
       boolean negative = value.isNegative();
       result.add(negative ? -1 : 0, negative ? -1 : 1);
     }
-    finishRounded(from - cut, result, precision, scale, nulls);
+    finishRounded(fromScale - cut, result, precision, scale, nulls);
   }
 
   private static void finishRounded(
@@ -392,27 +392,27 @@ public final class MathKernels {
 
   public static void truncDecimal(
       Int128 value,
-      int from,
+      int fromScale,
       int precision,
       int scale,
       DecimalScratch scratch,
       Int128 result,
       NullFlag nulls) {
-    truncDecimal(value, 0, from, precision, scale, scratch, result, nulls);
+    truncDecimal(value, 0, fromScale, precision, scale, scratch, result, nulls);
   }
 
   public static void truncDecimal(
       Int128 value,
       long digits,
-      int from,
+      int fromScale,
       int precision,
       int scale,
       DecimalScratch scratch,
       Int128 result,
       NullFlag nulls) {
-    int cut = (int) Math.min(38, Math.max(0, from - digits));
+    int cut = (int) Math.min(38, Math.max(0, fromScale - digits));
     truncate(value, cut, scratch, result);
-    finishRounded(from - cut, result, precision, scale, nulls);
+    finishRounded(fromScale - cut, result, precision, scale, nulls);
   }
 
   public static long widthBucket(

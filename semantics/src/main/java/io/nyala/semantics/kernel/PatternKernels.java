@@ -26,11 +26,11 @@ public final class PatternKernels {
   public static final class LikePatterns {
     private final List<LikePattern> patterns = new ArrayList<>();
 
-    LikePattern patternAt(int place) {
-      while (patterns.size() <= place) {
+    LikePattern patternAt(int position) {
+      while (patterns.size() <= position) {
         patterns.add(new LikePattern());
       }
-      return patterns.get(place);
+      return patterns.get(position);
     }
   }
 

@@ -16,16 +16,16 @@ import java.util.Locale;
  */
 public final class StringKernels {
   private static final ByteRange SPACE = ByteRange.ofLiteral(new byte[] {' '});
-  private static final int MAX_RESULT = 1 << 28;
+  private static final int MAX_RESULT_LENGTH = 1 << 28;
 
   /**
    * Maximum total size in bytes of two texts whose edit distance is computed. The computation takes
    * time proportional to the product of their lengths.
    */
-  private static final int MAX_EDITED = 1 << 20;
+  private static final int MAX_LEVENSHTEIN_BYTES = 1 << 20;
 
   /** Maximum number of characters that are passed to one case conversion of the JDK. */
-  private static final int CASE_PIECE = 1024;
+  private static final int CASE_PIECE_LENGTH = 1024;
 
   private StringKernels() {}
 
@@ -135,14 +135,14 @@ public final class StringKernels {
   private static void changeCase(
       String text, boolean upper, EvaluationContext context, BytesBuilder result) {
     for (int from = 0; from < text.length(); ) {
-      String piece = text.substring(from, Math.min(text.length(), from + CASE_PIECE));
+      String piece = text.substring(from, Math.min(text.length(), from + CASE_PIECE_LENGTH));
       if (from + piece.length() < text.length()) {
         context.cancellation().check();
         int space = piece.lastIndexOf(' ');
         if (space >= 0) {
           piece = piece.substring(0, space + 1);
-        } else if (Character.isHighSurrogate(piece.charAt(CASE_PIECE - 1))) {
-          piece = piece.substring(0, CASE_PIECE - 1);
+        } else if (Character.isHighSurrogate(piece.charAt(CASE_PIECE_LENGTH - 1))) {
+          piece = piece.substring(0, CASE_PIECE_LENGTH - 1);
         }
       }
       result.append(upper ? piece.toUpperCase(Locale.ROOT) : piece.toLowerCase(Locale.ROOT));
@@ -165,7 +165,7 @@ public final class StringKernels {
     }
   }
 
-  private static boolean isIn(ByteRange text, int from, int to, ByteRange set) {
+  private static boolean isCharacterInSet(ByteRange text, int from, int to, ByteRange set) {
     for (int i = 0; i < set.length; ) {
       int next = Utf8.offset(set, i, 1);
       if (next - i == to - from) {
@@ -187,7 +187,7 @@ public final class StringKernels {
     while (from < text.length) {
       int next = Utf8.offset(text, from, 1);
       context.cancellation().check();
-      if (!isIn(text, from, next, set)) {
+      if (!isCharacterInSet(text, from, next, set)) {
         break;
       }
       from = next;
@@ -203,7 +203,7 @@ public final class StringKernels {
         previous--;
       }
       context.cancellation().check();
-      if (!isIn(text, previous, to, set)) {
+      if (!isCharacterInSet(text, previous, to, set)) {
         break;
       }
       to = previous;
@@ -349,8 +349,8 @@ public final class StringKernels {
     return offset < 0 ? 0 : Utf8.charactersBefore(text, offset) + 1L;
   }
 
-  private static boolean tooLong(long characters, NullFlag nulls) {
-    if (characters > MAX_RESULT) {
+  private static boolean setNullIfTooLong(long characters, NullFlag nulls) {
+    if (characters > MAX_RESULT_LENGTH) {
       nulls.isNull = true;
       return true;
     }
@@ -361,7 +361,7 @@ public final class StringKernels {
   public static void lpad(
       ByteRange text, long length, ByteRange pad, BytesBuilder result, NullFlag nulls) {
     long missing = length - Utf8.length(text);
-    if (pad.length == 0 || tooLong(length, nulls)) {
+    if (pad.length == 0 || setNullIfTooLong(length, nulls)) {
       nulls.isNull = true;
       return;
     }
@@ -372,7 +372,7 @@ public final class StringKernels {
   public static void rpad(
       ByteRange text, long length, ByteRange pad, BytesBuilder result, NullFlag nulls) {
     long missing = length - Utf8.length(text);
-    if (pad.length == 0 || tooLong(length, nulls)) {
+    if (pad.length == 0 || setNullIfTooLong(length, nulls)) {
       nulls.isNull = true;
       return;
     }
@@ -394,7 +394,7 @@ public final class StringKernels {
 
   public static void repeat(ByteRange text, long times, BytesBuilder result, NullFlag nulls) {
     if (times > 0
-        && !tooLong(
+        && !setNullIfTooLong(
             Math.multiplyHigh(times, text.length) != 0 ? Long.MAX_VALUE : times * text.length,
             nulls)) {
       result.append(text, times);
@@ -402,7 +402,7 @@ public final class StringKernels {
   }
 
   public static void space(long times, BytesBuilder result, NullFlag nulls) {
-    if (!tooLong(times, nulls)) {
+    if (!setNullIfTooLong(times, nulls)) {
       result.append(SPACE, times);
     }
   }
@@ -454,27 +454,27 @@ public final class StringKernels {
     for (int i = 0; i < text.length; ) {
       context.cancellation().check();
       int next = Utf8.offset(text, i, 1);
-      int place = place(text, i, next, from);
-      if (place < 0) {
+      int index = indexOfCharacter(text, i, next, from);
+      if (index < 0) {
         result.append(text.data, text.start + i, next - i);
       } else {
-        int start = Utf8.offset(to, 0, place);
+        int start = Utf8.offset(to, 0, index);
         result.append(to.data, to.start + start, Utf8.offset(to, start, 1) - start);
       }
       i = next;
     }
   }
 
-  private static int place(ByteRange text, int from, int to, ByteRange set) {
-    int place = 0;
-    for (int i = 0; i < set.length; place++) {
+  private static int indexOfCharacter(ByteRange text, int from, int to, ByteRange set) {
+    int index = 0;
+    for (int i = 0; i < set.length; index++) {
       int next = Utf8.offset(set, i, 1);
       int k = 0;
       while (next - i == to - from && k < to - from && text.at(from + k) == set.at(i + k)) {
         k++;
       }
       if (k == to - from) {
-        return place;
+        return index;
       }
       i = next;
     }
@@ -541,15 +541,15 @@ public final class StringKernels {
         return 0;
       }
     }
-    long place = 1;
+    long index = 1;
     int from = 0;
     for (int i = 0; i <= list.length; i++) {
       if (i == list.length || list.at(i) == ',') {
         if (i - from == item.length && regionEquals(item, list, from)) {
-          return place;
+          return index;
         }
         from = i + 1;
-        place++;
+        index++;
       }
     }
     return 0;
@@ -566,11 +566,11 @@ public final class StringKernels {
 
   /** Returns the edit distance between two texts. */
   public static long levenshtein(ByteRange a, ByteRange b, EvaluationContext context) {
-    if ((long) a.length + b.length > MAX_EDITED) {
+    if ((long) a.length + b.length > MAX_LEVENSHTEIN_BYTES) {
       throw new NyalaException(
           ErrorCode.BATCH_TOO_LARGE,
           "levenshtein: the two texts have more than "
-              + MAX_EDITED
+              + MAX_LEVENSHTEIN_BYTES
               + " bytes together. Shorten them");
     }
     int[] left = a.toString().codePoints().toArray();

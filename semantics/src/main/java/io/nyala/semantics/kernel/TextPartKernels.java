@@ -53,7 +53,7 @@ public final class TextPartKernels {
                 call.context(),
                 matcher -> {
                   target.truncate(first);
-                  parts(matcher, text, 0, part -> add(target, part));
+                  splitAtMatches(matcher, text, 0, part -> add(target, part));
                   return target;
                 });
             result.end(row);
@@ -87,24 +87,25 @@ public final class TextPartKernels {
   /**
    * Splits a text as {@link String#split(String, int)} does, except that limit 0 returns all parts.
    */
-  private static void parts(TextMatches matcher, ByteRange range, int limit, Consumer<String> use) {
+  private static void splitAtMatches(
+      TextMatches matcher, ByteRange range, int limit, Consumer<String> consumer) {
     String text = range.toString();
     int count = 1;
     int start = 0;
     while (count != limit && matcher.find()) {
       boolean nothingInFront = matcher.start() == 0 && matcher.end() == 0;
       if (!nothingInFront) {
-        use.accept(text.substring(start, matcher.start()));
+        consumer.accept(text.substring(start, matcher.start()));
         start = matcher.end();
         count++;
       }
     }
-    use.accept(text.substring(start));
+    consumer.accept(text.substring(start));
   }
 
-  private static List<String> parts(TextMatches matcher, ByteRange range, int limit) {
+  private static List<String> splitAtMatches(TextMatches matcher, ByteRange range, int limit) {
     List<String> parts = new ArrayList<>();
-    parts(
+    splitAtMatches(
         matcher,
         range,
         limit,
@@ -148,15 +149,16 @@ public final class TextPartKernels {
           result,
           row -> {
             views[0].read(row, text);
-            separator(views, 1, row, ",", pattern);
+            readSeparator(views, 1, row, ",", pattern);
             List<String> parts = split(entries, text, pattern, call);
-            separator(views, 2, row, ":", pattern);
+            readSeparator(views, 2, row, ":", pattern);
             Map<String, @Nullable String> found = new LinkedHashMap<>();
             for (String part : parts) {
               byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
               entry.set(bytes, 0, bytes.length);
               List<String> pair =
-                  pairs.match(entry, pattern, call.context(), matcher -> parts(matcher, entry, 2));
+                  pairs.match(
+                      entry, pattern, call.context(), matcher -> splitAtMatches(matcher, entry, 2));
               found.put(pair.get(0), pair.size() == 2 ? pair.get(1) : null);
             }
             result.begin(row);
@@ -170,12 +172,12 @@ public final class TextPartKernels {
     };
   }
 
-  private static void separator(
-      VectorView[] views, int argument, int row, String otherwise, ByteRange result) {
+  private static void readSeparator(
+      VectorView[] views, int argument, int row, String defaultSeparator, ByteRange result) {
     if (argument < views.length) {
       views[argument].read(row, result);
     } else {
-      byte[] bytes = otherwise.getBytes(StandardCharsets.UTF_8);
+      byte[] bytes = defaultSeparator.getBytes(StandardCharsets.UTF_8);
       result.set(bytes, 0, bytes.length);
     }
   }
@@ -184,7 +186,8 @@ public final class TextPartKernels {
   private static List<String> split(
       RegularExpression expression, ByteRange text, ByteRange pattern, ColumnCall call) {
     List<String> parts =
-        expression.match(text, pattern, call.context(), matcher -> parts(matcher, text, 0));
+        expression.match(
+            text, pattern, call.context(), matcher -> splitAtMatches(matcher, text, 0));
     int size = parts.size();
     while (size > 1 && parts.get(size - 1).isEmpty()) {
       size--;

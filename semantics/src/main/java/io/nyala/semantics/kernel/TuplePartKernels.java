@@ -28,11 +28,11 @@ public final class TuplePartKernels {
    */
   public static ColumnKernel url() {
     ParsedUrl state = new ParsedUrl();
-    return call -> extractParts(call, text -> name -> UrlKernels.part(text, name, state));
+    return call -> extractParts(call, text -> name -> UrlKernels.extractPart(text, name, state));
   }
 
   private static Vector extractParts(
-      ColumnCall call, Function<ByteRange, Function<String, @Nullable String>> open) {
+      ColumnCall call, Function<ByteRange, Function<String, @Nullable String>> parseDocument) {
     VectorView[] views = call.views();
     FlatVectorBuilder result = call.builder();
     ByteRange document = new ByteRange();
@@ -42,10 +42,10 @@ public final class TuplePartKernels {
         continue;
       }
       views[0].read(row, document);
-      Function<String, @Nullable String> opened = open.apply(document);
+      Function<String, @Nullable String> partByName = parseDocument.apply(document);
       result.begin(row);
       for (int i = 1; i < views.length; i++) {
-        String part = views[i].isNull(row) ? null : opened.apply(views[i].text(row));
+        String part = views[i].isNull(row) ? null : partByName.apply(views[i].text(row));
         TextPartKernels.add(result.child(0), part);
       }
       result.end(row);

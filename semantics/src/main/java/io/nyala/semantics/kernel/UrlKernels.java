@@ -14,14 +14,14 @@ public final class UrlKernels {
   /** Caches the parts of the last URL. Not thread-safe; each call site has its own instance. */
   public static final class ParsedUrl {
     private final ByteRange lastText = new ByteRange();
-    private boolean known;
+    private boolean hasCachedUrl;
     private @Nullable URL url;
 
     @Nullable URL url(ByteRange text) {
-      if (!known || !ByteRange.equal(text, lastText)) {
+      if (!hasCachedUrl || !ByteRange.equal(text, lastText)) {
         byte[] copy = text.toByteArray();
         lastText.set(copy, 0, copy.length);
-        known = true;
+        hasCachedUrl = true;
         try {
           url = new URL(text.toString());
         } catch (MalformedURLException e) {
@@ -38,7 +38,7 @@ public final class UrlKernels {
    */
   public static void parseUrl(
       ByteRange text, ByteRange part, ParsedUrl state, BytesBuilder result, NullFlag nulls) {
-    put(part(state.url(text), part.toString()), result, nulls);
+    appendOrSetNull(extractPart(state.url(text), part.toString()), result, nulls);
   }
 
   /** Returns the value of a query parameter. */
@@ -49,16 +49,17 @@ public final class UrlKernels {
       ParsedUrl state,
       BytesBuilder result,
       NullFlag nulls) {
-    String query = part.toString().equals("QUERY") ? part(state.url(text), part.toString()) : null;
-    put(query == null ? null : queryValue(query, key.toString()), result, nulls);
+    String query =
+        part.toString().equals("QUERY") ? extractPart(state.url(text), part.toString()) : null;
+    appendOrSetNull(query == null ? null : queryValue(query, key.toString()), result, nulls);
   }
 
   /** Returns a part by its name, or a query parameter by {@code QUERY:key}. */
-  static @Nullable String part(ByteRange text, String name, ParsedUrl state) {
+  static @Nullable String extractPart(ByteRange text, String name, ParsedUrl state) {
     if (!name.startsWith("QUERY:")) {
-      return part(state.url(text), name);
+      return extractPart(state.url(text), name);
     }
-    String query = part(state.url(text), "QUERY");
+    String query = extractPart(state.url(text), "QUERY");
     return query == null ? null : queryValue(query, name.substring("QUERY:".length()));
   }
 
@@ -75,7 +76,7 @@ public final class UrlKernels {
     return null;
   }
 
-  private static @Nullable String part(@Nullable URL url, String part) {
+  private static @Nullable String extractPart(@Nullable URL url, String part) {
     if (url == null) {
       return null;
     }
@@ -92,7 +93,7 @@ public final class UrlKernels {
     };
   }
 
-  private static void put(@Nullable String value, BytesBuilder result, NullFlag nulls) {
+  private static void appendOrSetNull(@Nullable String value, BytesBuilder result, NullFlag nulls) {
     if (value == null) {
       nulls.isNull = true;
     } else {

@@ -64,13 +64,13 @@ public final class XmlPath {
    * Number of steps that the JDK's evaluator takes in a fraction of a second. Evaluations that may
    * take more steps use the cancellable form of the path.
    */
-  private static final double EASY_STEPS = 1e7;
+  private static final double MAX_UNGUARDED_STEPS = 1e7;
 
   /**
    * Number of characters that the JDK's evaluator copies or compares in a fraction of a second.
    * Evaluations that may read more use the cancellable form of the path.
    */
-  private static final double EASY_CHARACTERS = 2e8;
+  private static final double MAX_UNGUARDED_CHARACTERS = 2e8;
 
   /**
    * Maximum total length of the string values of all elements. A text node is counted once for each
@@ -114,7 +114,7 @@ public final class XmlPath {
   private @Nullable XPathExpression compiled;
   private @Nullable XPathExpression guarded;
   private XmlPathRewriter.Result rewritten = XmlPathRewriter.rewrite("");
-  private int loops;
+  private int loopCount;
   private CancellationToken cancellation = new CancellationToken();
   private @Nullable DocumentBuilder builder;
 
@@ -152,14 +152,14 @@ public final class XmlPath {
     if (document.length == 0 || path.length == 0) {
       return null;
     }
-    XPathExpression expression = expression(path);
+    XPathExpression expression = compileIfChanged(path);
     int nodes = countNodes(document);
     if (canTakeLong(nodes, document.length)) {
-      expression = cancellable(path);
+      expression = compileCancellable(path);
     }
     cancellation = context.cancellation();
     Document parsed = parse(document.toString());
-    if (loops > 0 && (long) nodes * document.length > MAX_NESTED_TEXT) {
+    if (loopCount > 0 && (long) nodes * document.length > MAX_NESTED_TEXT) {
       checkNestedText(parsed);
     }
     try {
@@ -184,10 +184,10 @@ public final class XmlPath {
 
   /** Returns whether the current path needs its cancellable form for a document of this size. */
   private boolean canTakeLong(int nodes, int bytes) {
-    double rounds = Math.pow(nodes, loops);
-    return (loops > 0 && rounds * nodes > EASY_STEPS)
-        || ((loops > 0 || rewritten.isChanged())
-            && rounds * rewritten.estimateCharacters(nodes, bytes) > EASY_CHARACTERS);
+    double rounds = Math.pow(nodes, loopCount);
+    return (loopCount > 0 && rounds * nodes > MAX_UNGUARDED_STEPS)
+        || ((loopCount > 0 || rewritten.isChanged())
+            && rounds * rewritten.estimateCharacters(nodes, bytes) > MAX_UNGUARDED_CHARACTERS);
   }
 
   private static void checkNestedText(Document document) {
@@ -225,17 +225,17 @@ public final class XmlPath {
    * resolver checks for cancellation. Operations that take long without visiting a node are
    * replaced with {@link XmlPathFunctions}.
    */
-  private XPathExpression cancellable(ByteRange path) {
+  private XPathExpression compileCancellable(ByteRange path) {
     XPathExpression current = guarded;
     if (current == null) {
-      String text = LOOP.matcher(rewritten.path()).replaceAll(XmlPath::guard);
+      String text = LOOP.matcher(rewritten.path()).replaceAll(XmlPath::addGuard);
       current = compile(text, path, true);
       guarded = current;
     }
     return current;
   }
 
-  private static String guard(MatchResult loop) {
+  private static String addGuard(MatchResult loop) {
     String text = loop.group();
     String replacement;
     if (loop.group(1) != null) {
@@ -267,7 +267,7 @@ public final class XmlPath {
     return nodes;
   }
 
-  private XPathExpression expression(ByteRange path) {
+  private XPathExpression compileIfChanged(ByteRange path) {
     XPathExpression current = compiled;
     if (current == null || !ByteRange.equal(path, lastPath)) {
       byte[] copy = path.toByteArray();
@@ -276,7 +276,7 @@ public final class XmlPath {
       guarded = null;
       String text = checkedText(path);
       current = compile(text, path, false);
-      loops = (int) LOOP.matcher(text).results().filter(loop -> loop.group(1) == null).count();
+      loopCount = (int) LOOP.matcher(text).results().filter(loop -> loop.group(1) == null).count();
       rewritten = XmlPathRewriter.rewrite(text);
       compiled = current;
     }
@@ -354,13 +354,13 @@ public final class XmlPath {
 
   private StringReader cancellableReader(String text) {
     return new StringReader(text) {
-      private int unchecked;
+      private int charactersSinceCheck;
 
       @Override
       public int read(char[] buffer, int offset, int length) throws IOException {
-        unchecked += length;
-        if (unchecked > CANCELLATION_CHECK_INTERVAL) {
-          unchecked = 0;
+        charactersSinceCheck += length;
+        if (charactersSinceCheck > CANCELLATION_CHECK_INTERVAL) {
+          charactersSinceCheck = 0;
           cancellation.check();
         }
         return super.read(buffer, offset, length);

@@ -49,17 +49,21 @@ final class XmlPathFunctions implements XPathFunctionResolver {
       return null;
     }
     return switch (name.getLocalPart()) {
-      case "compare" -> a -> compare((NodeList) a.get(0), (NodeList) a.get(1), text(a, 2));
-      case "contains" -> a -> indexOf(text(a, 0), text(a, 1)) >= 0;
+      case "compare" ->
+          a -> compare((NodeList) a.get(0), (NodeList) a.get(1), stringArgument(a, 2));
+      case "contains" -> a -> indexOf(stringArgument(a, 0), stringArgument(a, 1)) >= 0;
       case "substring-before" ->
-          a -> text(a, 0).substring(0, Math.max(0, indexOf(text(a, 0), text(a, 1))));
-      case "substring-after" -> a -> after(text(a, 0), text(a, 1));
-      case "translate" -> a -> translate(text(a, 0), text(a, 1), text(a, 2));
+          a ->
+              stringArgument(a, 0)
+                  .substring(0, Math.max(0, indexOf(stringArgument(a, 0), stringArgument(a, 1))));
+      case "substring-after" -> a -> substringAfter(stringArgument(a, 0), stringArgument(a, 1));
+      case "translate" ->
+          a -> translate(stringArgument(a, 0), stringArgument(a, 1), stringArgument(a, 2));
       default -> null;
     };
   }
 
-  private static String text(List<?> arguments, int index) {
+  private static String stringArgument(List<?> arguments, int index) {
     return (String) arguments.get(index);
   }
 
@@ -73,7 +77,7 @@ final class XmlPathFunctions implements XPathFunctionResolver {
     return -1;
   }
 
-  private String after(String text, String part) {
+  private String substringAfter(String text, String part) {
     int index = indexOf(text, part);
     return index < 0 ? "" : text.substring(index + part.length());
   }
@@ -96,20 +100,22 @@ final class XmlPathFunctions implements XPathFunctionResolver {
       return false;
     }
     return switch (operator) {
-      case "=" -> intersect(left, right);
-      case "!=" -> hasOther(left, value(right.item(0))) || hasOther(right, value(left.item(0)));
-      case "<" -> extreme(left, false) < extreme(right, true);
-      case "<=" -> extreme(left, false) <= extreme(right, true);
-      case ">" -> extreme(left, true) > extreme(right, false);
-      default -> extreme(left, true) >= extreme(right, false);
+      case "=" -> haveCommonValue(left, right);
+      case "!=" ->
+          hasDifferentValue(left, stringValue(right.item(0)))
+              || hasDifferentValue(right, stringValue(left.item(0)));
+      case "<" -> minOrMax(left, false) < minOrMax(right, true);
+      case "<=" -> minOrMax(left, false) <= minOrMax(right, true);
+      case ">" -> minOrMax(left, true) > minOrMax(right, false);
+      default -> minOrMax(left, true) >= minOrMax(right, false);
     };
   }
 
-  private boolean intersect(NodeList left, NodeList right) {
+  private boolean haveCommonValue(NodeList left, NodeList right) {
     Set<String> values = new HashSet<>();
     long characters = 0;
     for (int i = 0, size = right.getLength(); i < size; i++) {
-      String value = value(right.item(i));
+      String value = stringValue(right.item(i));
       characters += values.add(value) ? value.length() : 0;
       if (characters > BytesBuilder.GROUP_LIMIT) {
         throw new NyalaException(
@@ -120,16 +126,16 @@ final class XmlPathFunctions implements XPathFunctionResolver {
       }
     }
     for (int i = 0, size = left.getLength(); i < size; i++) {
-      if (values.contains(value(left.item(i)))) {
+      if (values.contains(stringValue(left.item(i)))) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean hasOther(NodeList nodes, String value) {
+  private boolean hasDifferentValue(NodeList nodes, String value) {
     for (int i = 0, size = nodes.getLength(); i < size; i++) {
-      if (!value(nodes.item(i)).equals(value)) {
+      if (!stringValue(nodes.item(i)).equals(value)) {
         return true;
       }
     }
@@ -137,10 +143,10 @@ final class XmlPathFunctions implements XPathFunctionResolver {
   }
 
   /** Returns the greatest or the least number of the nodes; NaN if no node is a number. */
-  private double extreme(NodeList nodes, boolean greatest) {
+  private double minOrMax(NodeList nodes, boolean greatest) {
     double extreme = Double.NaN;
     for (int i = 0, size = nodes.getLength(); i < size; i++) {
-      String text = value(nodes.item(i)).trim();
+      String text = stringValue(nodes.item(i)).trim();
       if (NUMBER.matcher(text).matches()) {
         double number = Double.parseDouble(text);
         if (Double.isNaN(extreme) || (greatest ? number > extreme : number < extreme)) {
@@ -152,7 +158,7 @@ final class XmlPathFunctions implements XPathFunctionResolver {
   }
 
   /** Returns the string value of a node. XPath joins adjacent texts and CDATA sections. */
-  private String value(Node node) {
+  private String stringValue(Node node) {
     cancellationCheck.run();
     if (node instanceof Text) {
       StringBuilder joined = new StringBuilder();

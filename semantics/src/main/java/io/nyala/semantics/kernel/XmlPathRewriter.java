@@ -60,7 +60,7 @@ final class XmlPathRewriter {
    * Maximum length of a literal whose search is not rewritten. Such a search takes about as long as
    * copying the searched string.
    */
-  private static final int SHORT_LITERAL = 16;
+  private static final int MAX_SHORT_LITERAL_LENGTH = 16;
 
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -75,7 +75,7 @@ final class XmlPathRewriter {
   private static final int EQUALITY = 2;
   private static final int ORDER = 3;
   private static final int ARITHMETIC = 4;
-  private static final Map<String, Integer> LOOSE_OPERATORS =
+  private static final Map<String, Integer> PRECEDENCE_BY_OPERATOR =
       Map.of(
           "or", 1, "and", 1, "=", EQUALITY, "!=", EQUALITY, "<", ORDER, "<=", ORDER, ">", ORDER,
           ">=", ORDER);
@@ -97,7 +97,7 @@ final class XmlPathRewriter {
           "translate");
 
   private final List<String> tokens;
-  private int at;
+  private int position;
   private boolean changed;
   private boolean comparesNodes;
   private boolean searchesTexts;
@@ -116,7 +116,7 @@ final class XmlPathRewriter {
 
   static Result rewrite(String path) {
     XmlPathRewriter rewriter = new XmlPathRewriter(path);
-    String text = rewriter.expression().text();
+    String text = rewriter.parseExpression().text();
     return new Result(
         rewriter.changed ? text : path,
         rewriter.changed,
@@ -127,33 +127,33 @@ final class XmlPathRewriter {
   }
 
   private String peek() {
-    return at < tokens.size() ? tokens.get(at) : "";
+    return position < tokens.size() ? tokens.get(position) : "";
   }
 
   private String take() {
     String token = peek();
-    at++;
+    position++;
     return token;
   }
 
   /** Returns how tightly an operator binds; 0 if the token is not an operator. */
   private static int precedence(String token) {
-    return LOOSE_OPERATORS.getOrDefault(
+    return PRECEDENCE_BY_OPERATOR.getOrDefault(
         token, ARITHMETIC_OPERATORS.contains(token) ? ARITHMETIC : 0);
   }
 
-  private Operand expression() {
-    return binary(1);
+  private Operand parseExpression() {
+    return parseBinary(1);
   }
 
-  private Operand binary(int level) {
+  private Operand parseBinary(int level) {
     if (level > ARITHMETIC) {
-      return operand();
+      return parseOperand();
     }
-    Operand left = binary(level + 1);
+    Operand left = parseBinary(level + 1);
     while (precedence(peek()) == level) {
       String operator = take();
-      left = combine(left, operator, binary(level + 1));
+      left = combine(left, operator, parseBinary(level + 1));
     }
     return left;
   }
@@ -180,7 +180,8 @@ final class XmlPathRewriter {
    * otherwise repeat the conversion for each node.
    */
   private String convertOnce(Operand operand, Operand other) {
-    boolean isShort = isLiteral(operand.text()) && operand.text().length() <= SHORT_LITERAL;
+    boolean isShort =
+        isLiteral(operand.text()) && operand.text().length() <= MAX_SHORT_LITERAL_LENGTH;
     if (operand.kind() != Kind.TEXT || other.kind() != Kind.NODES || isShort) {
       return operand.text();
     }
@@ -194,20 +195,20 @@ final class XmlPathRewriter {
   }
 
   /** Reads a path, a union or a primary expression, with its signs. */
-  private Operand operand() {
+  private Operand parseOperand() {
     StringBuilder text = new StringBuilder();
     while (peek().equals("-")) {
       text.append(take());
     }
-    int start = at;
+    int start = position;
     Kind kind = Kind.OTHER;
     boolean expectsStep = true;
     boolean union = false;
     int signs = text.length();
     while (!CLOSING.contains(peek()) && !isOperator(peek(), expectsStep)) {
-      boolean first = at == start;
+      boolean first = position == start;
       String token = take();
-      Operand piece = piece(token);
+      Operand piece = parseToken(token);
       text.append(expectsStep ? "" : " ").append(piece.text());
       kind = first ? piece.kind() : Kind.NODES;
       expectsStep = BEFORE_STEP.contains(token);
@@ -218,7 +219,9 @@ final class XmlPathRewriter {
       // another member of the union.
       text.insert(signs, '(').append(")[true()]");
     }
-    if (at == start + 2 && tokens.get(start).equals("@") && !tokens.get(at - 1).endsWith("*")) {
+    if (position == start + 2
+        && tokens.get(start).equals("@")
+        && !tokens.get(position - 1).endsWith("*")) {
       kind = Kind.ONE_NODE;
     }
     return new Operand(text.toString(), signs > 0 ? Kind.OTHER : kind);
@@ -233,9 +236,9 @@ final class XmlPathRewriter {
         && !(expectsStep && (token.equals("*") || Character.isLetter(token.charAt(0))));
   }
 
-  private Operand piece(String token) {
+  private Operand parseToken(String token) {
     if (token.equals("(") || token.equals("[")) {
-      Operand inner = expression();
+      Operand inner = parseExpression();
       return new Operand(token + inner.text() + take(), inner.kind());
     }
     if (isLiteral(token)) {
@@ -254,9 +257,9 @@ final class XmlPathRewriter {
 
   private Operand call(String name) {
     List<String> arguments = new ArrayList<>();
-    at++;
+    position++;
     do {
-      arguments.add(expression().text());
+      arguments.add(parseExpression().text());
     } while (take().equals(","));
     Kind kind =
         NODE_FUNCTIONS.contains(name)
@@ -273,7 +276,7 @@ final class XmlPathRewriter {
     if (SEARCHES.contains(name) && arguments.size() > 1) {
       String part = arguments.get(1);
       boolean literal = isLiteral(part);
-      if (!literal || part.length() > SHORT_LITERAL) {
+      if (!literal || part.length() > MAX_SHORT_LITERAL_LENGTH) {
         changed = true;
         searchesTexts |= !literal;
         longestLiteral = Math.max(longestLiteral, literal ? part.length() : 0);

@@ -83,16 +83,20 @@ public final class ConstructorKernels {
     VectorView counts = call.view(0);
     int[] lengths = new int[call.size()];
     boolean[] nulls = new boolean[lengths.length];
-    int most = 0;
+    int maxLength = 0;
     for (int row = 0; row < lengths.length; row++) {
       nulls[row] = counts.isNull(row);
       long count = nulls[row] ? 0 : Math.max(0, counts.getLong(row));
       lengths[row] = (int) Math.min(count, Integer.MAX_VALUE);
-      most = Math.max(most, lengths[row]);
+      maxLength = Math.max(maxLength, lengths[row]);
     }
     FlatVector element = new io.nyala.spi.vector.LongVector(1, null, new long[1]);
     return new io.nyala.spi.vector.ArrayVector(
-        lengths.length, nulls, new int[lengths.length], lengths, new ConstantVector(most, element));
+        lengths.length,
+        nulls,
+        new int[lengths.length],
+        lengths,
+        new ConstantVector(maxLength, element));
   }
 
   /** Creates a struct with the arguments as fields. Nothing is copied. */

@@ -26,11 +26,11 @@ public final class ElementKernels {
   }
 
   private static void copyMatching(
-      VectorView arrays, int row, FlatVectorBuilder result, ElementPredicate chosen) {
+      VectorView arrays, int row, FlatVectorBuilder result, ElementPredicate predicate) {
     VectorView elements = arrays.child(0);
     int end = arrays.start(row) + arrays.length(row);
     for (int i = arrays.start(row); i < end; i++) {
-      if (chosen.test(i)) {
+      if (predicate.test(i)) {
         result.child(0).add(elements, i);
       }
     }

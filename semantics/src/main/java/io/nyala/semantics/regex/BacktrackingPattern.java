@@ -33,7 +33,7 @@ final class BacktrackingPattern {
    * Maximum number of steps that a match may take without reading a character. They take a fraction
    * of a second.
    */
-  private static final double MAX_UNSEEN_STEPS = 5e7;
+  private static final double MAX_STEPS_WITHOUT_READ = 5e7;
 
   /**
    * Number of start positions that the matcher may try between two checks of {@link GuardedText},
@@ -81,7 +81,7 @@ final class BacktrackingPattern {
       throw tooComplex(e);
     }
     this.normalizes = estimate.normalizes();
-    double positions = MAX_UNSEEN_STEPS / estimate.steps();
+    double positions = MAX_STEPS_WITHOUT_READ / estimate.steps();
     this.maxPlainLength = positions >= MIN_POSITIONS ? (long) positions : -1;
   }
 

@@ -57,25 +57,25 @@ final class CheckpointWriter {
      * Returns the bounds for a repetition of this part. The matcher can finish one iteration and
      * try the next without reading a character.
      */
-    Part repeated(double least, double most) {
-      double entries = most > 1 ? ways : 1;
-      double rounds = optional ? least + 1 : 1;
+    Part repeated(double minCount, double maxCount) {
+      double entries = maxCount > 1 ? ways : 1;
+      double rounds = optional ? minCount + 1 : 1;
       return new Part(
-          optional || least == 0,
+          optional || minCount == 0,
           entries * (optional ? ways + 1 : ways),
           1 + (entries + rounds) * steps,
-          length == 0 || most == 0 ? 0 : length * most);
+          length == 0 || maxCount == 0 ? 0 : length * maxCount);
     }
   }
 
   private final String source;
   private final @Nullable StringBuilder target;
-  private int at;
-  private int copied;
+  private int position;
+  private int copiedLength;
   private int depth;
-  private int captures;
+  private int groupCount;
   private boolean hasOuterChoice;
-  private boolean comments;
+  private boolean ignoresWhitespace;
   private boolean unixLines;
   private boolean normalizes;
 
@@ -86,15 +86,15 @@ final class CheckpointWriter {
 
   static Estimate estimate(String expression) {
     CheckpointWriter reader = new CheckpointWriter(expression, null);
-    return new Estimate(reader.alternatives().steps(), reader.normalizes);
+    return new Estimate(reader.readAlternatives().steps(), reader.normalizes);
   }
 
   /** Returns an expression with checkpoints that has the same matches and groups. */
   static String write(String expression) {
     StringBuilder target = new StringBuilder();
     CheckpointWriter writer = new CheckpointWriter(expression, target);
-    var unused = writer.alternatives();
-    target.append(writer.source, writer.copied, writer.source.length());
+    var unused = writer.readAlternatives();
+    target.append(writer.source, writer.copiedLength, writer.source.length());
     return writer.hasOuterChoice ? CHECKPOINT + "(?-x)" + target : target.toString();
   }
 
@@ -129,10 +129,10 @@ final class CheckpointWriter {
     return c >= '0' && c <= '9';
   }
 
-  private void insert(int position, String text) {
+  private void insert(int insertAt, String text) {
     if (target != null) {
-      target.append(source, copied, position).append(text);
-      copied = position;
+      target.append(source, copiedLength, insertAt).append(text);
+      copiedLength = insertAt;
     }
   }
 
@@ -140,8 +140,8 @@ final class CheckpointWriter {
    * Inserts a checkpoint. The {@code (?)} after it cannot be repeated, so a following count such as
    * <code>{3}</code> does not apply to the checkpoint.
    */
-  private void checkpoint() {
-    insert(at, CHECKPOINT + "(?)");
+  private void insertCheckpoint() {
+    insert(position, CHECKPOINT + "(?)");
   }
 
   private int charAt(int index) {
@@ -150,28 +150,28 @@ final class CheckpointWriter {
 
   /** Skips blanks and comments if the flag {@code x} is set, and returns the next character. */
   private int peek() {
-    if (comments) {
+    if (ignoresWhitespace) {
       skipComments();
     }
-    return charAt(at);
+    return charAt(position);
   }
 
   private void skipComments() {
     boolean inComment = false;
-    while (at < source.length()) {
-      char c = source.charAt(at);
+    while (position < source.length()) {
+      char c = source.charAt(position);
       boolean endsLine = unixLines ? c == '\n' : LinearPatternReader.LINE_ENDS.indexOf(c) >= 0;
       inComment = c == '#' || (inComment && !endsLine && c != 0);
       if (!inComment && c != ' ' && (c < '\t' || c > '\r')) {
         break;
       }
-      at++;
+      position++;
     }
   }
 
   private int take() {
     int c = peek();
-    at += c == END ? 0 : 1;
+    position += c == END ? 0 : 1;
     return c;
   }
 
@@ -180,11 +180,11 @@ final class CheckpointWriter {
    * and no comment is skipped.
    */
   private boolean accept(char expected) {
-    int before = at;
+    int before = position;
     if (take() == expected) {
       return true;
     }
-    at = before;
+    position = before;
     return false;
   }
 
@@ -195,22 +195,22 @@ final class CheckpointWriter {
     } while (c != last && c != END);
   }
 
-  private Part alternatives() {
-    Part all = sequence();
+  private Part readAlternatives() {
+    Part all = readSequence();
     while (accept('|')) {
       hasOuterChoice |= depth == 0;
-      all = all.or(sequence());
+      all = all.or(readSequence());
     }
     return all;
   }
 
-  private Part sequence() {
+  private Part readSequence() {
     boolean optional = true;
     double ways = 1;
     double steps = 1;
     double length = 0;
     for (int c = peek(); c != END && c != '|' && c != ')'; c = peek()) {
-      Part next = c == '(' ? group() : atom();
+      Part next = c == '(' ? readGroup() : readAtom();
       optional &= next.optional();
       steps += ways * next.steps();
       ways *= next.ways();
@@ -219,54 +219,54 @@ final class CheckpointWriter {
     return new Part(optional, ways, steps, length);
   }
 
-  private Part atom() {
-    int start = at;
+  private Part readAtom() {
+    int start = position;
     Part atom = Part.EMPTY; // Java treats a count without an atom as repeating the empty string.
     if (peek() != '{') {
       atom =
           switch (take()) {
             case '^', '$' -> Part.EMPTY;
-            case '[' -> characterClass();
-            case '\\' -> escape();
+            case '[' -> readCharacterClass();
+            case '\\' -> readEscape();
             default -> Part.CHARACTER;
           };
     }
-    int end = at;
+    int end = position;
     boolean counted = peek() == '{';
-    at = end;
-    Part repeated = repetition(atom);
-    if (at > end) {
+    position = end;
+    Part repeated = readRepetition(atom);
+    if (position > end) {
       if (atom.optional() && counted) {
         insert(start, "(?:" + CHECKPOINT);
         insert(end, ")");
       }
-      checkpoint();
+      insertCheckpoint();
     }
     return repeated;
   }
 
-  private Part repetition(Part part) {
-    int before = at;
+  private Part readRepetition(Part part) {
+    int before = position;
     int quantifier = take();
-    double least = quantifier == '+' ? 1 : 0;
-    double most = quantifier == '?' ? 1 : Double.POSITIVE_INFINITY;
+    double minCount = quantifier == '+' ? 1 : 0;
+    double maxCount = quantifier == '?' ? 1 : Double.POSITIVE_INFINITY;
     if (quantifier == '{') {
-      least = number();
+      minCount = readNumber();
       if (!accept(',')) {
-        most = least;
+        maxCount = minCount;
       } else if (peek() != '}') {
-        most = number();
+        maxCount = readNumber();
       }
       skipPast('}');
     } else if (quantifier != '*' && quantifier != '+' && quantifier != '?') {
-      at = before;
+      position = before;
       return part;
     }
     var unused = accept('?') || accept('+');
-    return part.repeated(least, most);
+    return part.repeated(minCount, maxCount);
   }
 
-  private double number() {
+  private double readNumber() {
     double number = 0;
     while (isDigit(peek())) {
       number = 10 * number + (take() - '0');
@@ -274,49 +274,49 @@ final class CheckpointWriter {
     return number;
   }
 
-  private Part group() {
-    boolean outerComments = comments;
+  private Part readGroup() {
+    boolean outerComments = ignoresWhitespace;
     boolean outerUnixLines = unixLines;
     boolean ahead = false;
     boolean behind = false;
-    at++;
+    position++;
     if (!accept('?')) {
-      captures++;
+      groupCount++;
     } else if (accept('<')) {
       behind = accept('=') || accept('!');
       if (!behind) {
-        captures++;
+        groupCount++;
         skipPast('>');
       }
     } else if (accept('=') || accept('!')) {
       ahead = true;
-    } else if (!accept('>') && flags() == ')') {
+    } else if (!accept('>') && readFlags() == ')') {
       return Part.EMPTY; // The flags apply until the enclosing group ends.
     }
-    checkpoint();
+    insertCheckpoint();
     depth++;
-    Part body = alternatives();
+    Part body = readAlternatives();
     depth--;
     skipPast(')');
-    comments = outerComments;
+    ignoresWhitespace = outerComments;
     unixLines = outerUnixLines;
     if (ahead || behind) {
       // A lookbehind tries each start that the length of its body allows.
       body = new Part(true, 1, (behind ? body.length() + 1 : 1) * (body.steps() + body.ways()), 0);
     }
-    Part group = repetition(body);
-    checkpoint();
+    Part group = readRepetition(body);
+    insertCheckpoint();
     return group;
   }
 
   /** Reads flags and returns the colon or the parenthesis that follows them. */
-  private int flags() {
+  private int readFlags() {
     boolean on = true;
     int c = take();
     for (; c != ':' && c != ')' && c != END; c = take()) {
       on &= c != '-';
       normalizes |= on && c == 'c';
-      comments = c == 'x' ? on : comments;
+      ignoresWhitespace = c == 'x' ? on : ignoresWhitespace;
       unixLines = c == 'd' ? on : unixLines;
     }
     return c;
@@ -326,17 +326,17 @@ final class CheckpointWriter {
    * Reads a character class after its opening bracket. A closing bracket in first position is a
    * literal character.
    */
-  private Part characterClass() {
-    at += charAt(at) == '^' ? 1 : 0;
+  private Part readCharacterClass() {
+    position += charAt(position) == '^' ? 1 : 0;
     boolean first = true;
     for (int c = take(); c != END && (c != ']' || first); c = take()) {
       first = false;
       if (c == '[') {
-        var unused = characterClass();
+        var unused = readCharacterClass();
       } else if (c != '&' || !accept('&')) {
         // With the flag x, Java drops a single & before a blank and takes what follows as a member.
-        int end = at;
-        member(c == '&' && peek() != END && at > end ? take() : c);
+        int end = position;
+        readClassMember(c == '&' && peek() != END && position > end ? take() : c);
       }
     }
     return Part.CHARACTER;
@@ -346,34 +346,34 @@ final class CheckpointWriter {
    * Reads the rest of one member of a character class: a character, an escape or a range. With the
    * flag {@code x}, a bracket that follows a blank can be the upper end of a range.
    */
-  private void member(int first) {
-    boolean isSet = first == '\\' && "dDhHsSwWVpP".indexOf(charAt(at)) >= 0;
+  private void readClassMember(int first) {
+    boolean isSet = first == '\\' && "dDhHsSwWVpP".indexOf(charAt(position)) >= 0;
     if (first == '\\') {
-      var unused = escape();
+      var unused = readEscape();
     }
-    if (!isSet && peek() == '-' && charAt(at + 1) != '[' && charAt(at + 1) != ']') {
-      at++;
+    if (!isSet && peek() == '-' && charAt(position + 1) != '[' && charAt(position + 1) != ']') {
+      position++;
       if (take() == '\\') {
-        var unused = escape();
+        var unused = readEscape();
       }
     }
   }
 
   /** Reads an escape after its backslash. */
-  private Part escape() {
-    int c = charAt(at++);
+  private Part readEscape() {
+    int c = charAt(position++);
     switch (c) {
       case 'A', 'B', 'G', 'Z', 'z' -> {}
       case 'b' -> {
-        int end = at;
-        if (accept('{') && charAt(at) == 'g') {
+        int end = position;
+        if (accept('{') && charAt(position) == 'g') {
           skipPast('}');
         } else {
-          at = end;
+          position = end;
         }
       }
       case 'k' -> skipPast('>');
-      case '1', '2', '3', '4', '5', '6', '7', '8', '9' -> backReference(c - '0');
+      case '1', '2', '3', '4', '5', '6', '7', '8', '9' -> readBackReference(c - '0');
       default -> {
         skipOperand(c);
         return Part.CHARACTER;
@@ -388,9 +388,9 @@ final class CheckpointWriter {
       skipPast('}');
     } else if (letter == '0') {
       int digits = peek() <= '3' ? 3 : 2;
-      for (int end = at; digits-- > 0; end = at) {
+      for (int end = position; digits-- > 0; end = position) {
         int c = take();
-        at = c >= '0' && c <= '7' ? at : end;
+        position = c >= '0' && c <= '7' ? position : end;
       }
     } else {
       int length =
@@ -410,13 +410,13 @@ final class CheckpointWriter {
    * Reads the remaining digits of a back reference. A digit is part of the reference only if a
    * group with the resulting number has already been opened.
    */
-  private void backReference(int firstDigit) {
+  private void readBackReference(int firstDigit) {
     int number = firstDigit;
-    int end = at;
-    while (isDigit(peek()) && 10 * number + (peek() - '0') <= captures) {
+    int end = position;
+    while (isDigit(peek()) && 10 * number + (peek() - '0') <= groupCount) {
       number = 10 * number + (take() - '0');
-      end = at;
+      end = position;
     }
-    at = end;
+    position = end;
   }
 }

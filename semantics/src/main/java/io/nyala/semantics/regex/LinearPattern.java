@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pattern finds the same matches as the Java expression, in texts for which {@link
  *     #matchesLikeJava} is true
- * @param ascii the expression has the same meaning for ASCII texts only, because it ignores case or
- *     contains word boundaries
- * @param toLineEnd the expression contains a {@code $}, which in Java also matches before a line
- *     break at the end of the text
+ * @param isAsciiOnly the expression has the same meaning for ASCII texts only, because it ignores
+ *     case or contains word boundaries
+ * @param hasLineEndAnchor the expression contains a {@code $}, which in Java also matches before a
+ *     line break at the end of the text
  * @param hasExactBounds matches have the same bounds as in Java. This is false if a repeated part
  *     can match the empty text, because Java and RE2 end such repetitions differently.
  * @param hasExactGroups groups have the same bounds as in Java. RE2/J locates groups by searching
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 record LinearPattern(
     Pattern pattern,
-    boolean ascii,
-    boolean toLineEnd,
+    boolean isAsciiOnly,
+    boolean hasLineEndAnchor,
     boolean hasExactBounds,
     boolean hasExactGroups) {
 
@@ -41,12 +41,12 @@ record LinearPattern(
   /** Returns whether Java would find the same matches in this text. */
   boolean matchesLikeJava(String text) {
     int length = text.length();
-    if (toLineEnd
+    if (hasLineEndAnchor
         && length > 0
         && LinearPatternReader.LINE_ENDS.indexOf(text.charAt(length - 1)) >= 0) {
       return false;
     }
     // Java may also start a match between the two surrogates of a character.
-    return text.chars().noneMatch(c -> ascii ? c > 0x7F : Character.isSurrogate((char) c));
+    return text.chars().noneMatch(c -> isAsciiOnly ? c > 0x7F : Character.isSurrogate((char) c));
   }
 }

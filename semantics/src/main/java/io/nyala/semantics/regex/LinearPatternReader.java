@@ -37,32 +37,32 @@ final class LinearPatternReader {
 
   private final String source;
   private final StringBuilder target = new StringBuilder();
-  private final boolean anyCase;
+  private final boolean ignoresCase;
   private final boolean dotMatchesAll;
-  private int at;
+  private int position;
   private int depth;
-  private int captures;
+  private int groupCount;
   private long size;
 
   /** Whether there are alternatives outside groups. */
-  private boolean choice;
+  private boolean hasOuterChoice;
 
   private boolean ascii;
-  private boolean toLineEnd;
-  private boolean spans = true;
-  private boolean groups = true;
+  private boolean hasLineEndAnchor;
+  private boolean hasExactBounds = true;
+  private boolean hasExactGroups = true;
 
   LinearPatternReader(String source) {
     this.source = source;
-    this.anyCase = source.startsWith("(?i)");
-    if (anyCase) {
-      at = 4;
+    this.ignoresCase = source.startsWith("(?i)");
+    if (ignoresCase) {
+      position = 4;
       ascii = true;
       target.append("(?i)");
     }
-    this.dotMatchesAll = source.startsWith("(?s)", at);
+    this.dotMatchesAll = source.startsWith("(?s)", position);
     if (dotMatchesAll) {
-      at += 4;
+      position += 4;
     }
   }
 
@@ -70,79 +70,85 @@ final class LinearPatternReader {
     if (source.length() > MAX_LENGTH) {
       throw new UntranslatableException("a long pattern");
     }
-    alternatives();
-    if (at < source.length()) {
+    readAlternatives();
+    if (position < source.length()) {
       throw new UntranslatableException("an unmatched closing parenthesis");
     }
     return new LinearPattern(
-        Pattern.compile(target.toString()), ascii, toLineEnd, spans, spans && groups);
+        Pattern.compile(target.toString()),
+        ascii,
+        hasLineEndAnchor,
+        hasExactBounds,
+        hasExactBounds && hasExactGroups);
   }
 
-  private boolean next(String text) {
-    boolean found = source.startsWith(text, at);
-    at += found ? text.length() : 0;
+  private boolean accept(String text) {
+    boolean found = source.startsWith(text, position);
+    position += found ? text.length() : 0;
     return found;
   }
 
   private int take() throws UntranslatableException {
-    if (at >= source.length()) {
+    if (position >= source.length()) {
       throw new UntranslatableException("the end");
     }
-    return source.charAt(at++);
+    return source.charAt(position++);
   }
 
   /**
    * Reads alternatives up to the end or a closing parenthesis. Returns true if they can match the
    * empty text.
    */
-  private boolean alternatives() throws UntranslatableException {
-    boolean empty = sequence();
-    while (next("|")) {
+  private boolean readAlternatives() throws UntranslatableException {
+    boolean empty = readSequence();
+    while (accept("|")) {
       target.append('|');
-      choice |= depth == 0;
-      empty |= sequence();
+      hasOuterChoice |= depth == 0;
+      empty |= readSequence();
     }
     return empty;
   }
 
-  private boolean sequence() throws UntranslatableException {
+  private boolean readSequence() throws UntranslatableException {
     boolean empty = true;
-    while (at < source.length() && source.charAt(at) != '|' && source.charAt(at) != ')') {
-      empty &= repeated();
+    while (position < source.length()
+        && source.charAt(position) != '|'
+        && source.charAt(position) != ')') {
+      empty &= readRepetition();
     }
     return empty;
   }
 
-  private boolean repeated() throws UntranslatableException {
-    int captured = captures;
+  private boolean readRepetition() throws UntranslatableException {
+    int captured = groupCount;
     long before = size;
     grow(1);
-    boolean empty = one();
-    int begin = at;
-    boolean optional = next("*") || next("?");
-    if (!optional && !next("+") && next("{")) {
+    boolean empty = readAtom();
+    int begin = position;
+    boolean optional = accept("*") || accept("?");
+    if (!optional && !accept("+") && accept("{")) {
       if (empty) {
         throw new UntranslatableException(
             // Java misses some matches of such repetitions.
             "a counted repetition of a part that can be empty");
       }
-      int least = count();
-      int most = next(",") && source.charAt(at) != '}' ? count() : least + 1;
-      at++;
+      int least = readCount();
+      int most = accept(",") && source.charAt(position) != '}' ? readCount() : least + 1;
+      position++;
       optional = least == 0;
       grow((size - before) * (most - 1L)); // RE2 expands the repetition to this many copies.
     }
-    if (at == begin) {
+    if (position == begin) {
       return empty;
     }
-    next("?");
-    if (next("+")) {
+    accept("?");
+    if (accept("+")) {
       throw new UntranslatableException("a possessive repetition");
     }
-    target.append(source, begin, at);
-    spans &= !empty;
+    target.append(source, begin, position);
+    hasExactBounds &= !empty;
     // Java may report a group from an iteration that it later discarded.
-    groups &= captured == captures;
+    hasExactGroups &= captured == groupCount;
     return empty || optional;
   }
 
@@ -157,74 +163,74 @@ final class LinearPatternReader {
    * Reads a number in braces. Large numbers are capped at {@link #MAX_SIZE}, because they are
    * refused anyway.
    */
-  private int count() {
+  private int readCount() {
     int count = 0;
-    while (Character.isDigit(source.charAt(at))) {
-      count = Math.min(MAX_SIZE, 10 * count + source.charAt(at++) - '0');
+    while (Character.isDigit(source.charAt(position))) {
+      count = Math.min(MAX_SIZE, 10 * count + source.charAt(position++) - '0');
     }
     return count;
   }
 
-  private boolean one() throws UntranslatableException {
+  private boolean readAtom() throws UntranslatableException {
     int character = take();
     switch (character) {
       case '(' -> {
-        return group();
+        return readGroup();
       }
-      case '[' -> set();
+      case '[' -> readCharacterClass();
       case '.' -> target.append(dotMatchesAll ? "(?s:.)" : "[^\\n\\r\\x{85}\\x{2028}\\x{2029}]");
       case '^' -> {
         target.append("\\A");
         return true;
       }
       case '$' -> {
-        toLineEnd = true;
-        return end();
+        hasLineEndAnchor = true;
+        return writeEndAnchor();
       }
       case '\\' -> {
-        return escaped();
+        return readEscape();
       }
       case '{', '*', '+', '?' -> throw new UntranslatableException("a repetition of nothing");
-      default -> literal(character);
+      default -> writeLiteral(character);
     }
     return false;
   }
 
-  private boolean end() {
+  private boolean writeEndAnchor() {
     target.append("\\z");
     // Otherwise RE2/J would mistake the end of the match for the end of the text.
-    groups &= at == source.length() && !choice;
+    hasExactGroups &= position == source.length() && !hasOuterChoice;
     return true;
   }
 
-  private boolean group() throws UntranslatableException {
-    if (next("?:")) {
+  private boolean readGroup() throws UntranslatableException {
+    if (accept("?:")) {
       target.append("(?:");
-    } else if (next("?")) {
+    } else if (accept("?")) {
       throw new UntranslatableException("a special group");
     } else {
       target.append('(');
-      captures++;
+      groupCount++;
     }
     depth++;
-    boolean empty = alternatives();
+    boolean empty = readAlternatives();
     depth--;
-    if (!next(")")) {
+    if (!accept(")")) {
       throw new UntranslatableException("the end");
     }
     target.append(')');
     return empty;
   }
 
-  private void literal(int character) throws UntranslatableException {
-    if (Character.isSurrogate((char) character) || (anyCase && character > 0x7F)) {
+  private void writeLiteral(int character) throws UntranslatableException {
+    if (Character.isSurrogate((char) character) || (ignoresCase && character > 0x7F)) {
       throw new UntranslatableException(
           "a surrogate, or a non-ASCII character while case is ignored");
     }
     target.append("\\x{").append(Integer.toHexString(character)).append('}');
   }
 
-  private boolean escaped() throws UntranslatableException {
+  private boolean readEscape() throws UntranslatableException {
     int character = take();
     String ranges = ranges(character);
     if (ranges != null) {
@@ -234,7 +240,7 @@ final class LinearPatternReader {
     switch (character) {
       case 'b', 'B' -> {
         ascii = true;
-        groups = false;
+        hasExactGroups = false;
         target.append('\\').append((char) character);
         return true;
       }
@@ -243,32 +249,32 @@ final class LinearPatternReader {
         return true;
       }
       case 'z' -> {
-        return end();
+        return writeEndAnchor();
       }
       default -> {
-        literal(plain(character));
+        writeLiteral(decodeEscape(character));
         return false;
       }
     }
   }
 
-  private void set() throws UntranslatableException {
-    target.append(next("^") ? "[^" : "[");
+  private void readCharacterClass() throws UntranslatableException {
+    target.append(accept("^") ? "[^" : "[");
     int character = take();
     do {
-      if (character == '[' || character == ']' || (character == '&' && next("&"))) {
+      if (character == '[' || character == ']' || (character == '&' && accept("&"))) {
         throw new UntranslatableException("a set of sets");
       }
-      String ranges = character == '\\' ? ranges(source.charAt(at)) : null;
+      String ranges = character == '\\' ? ranges(source.charAt(position)) : null;
       if (ranges == null) {
-        element(character);
-        if (source.charAt(at) == '-' && source.charAt(at + 1) != ']') {
-          at++;
+        readClassMember(character);
+        if (source.charAt(position) == '-' && source.charAt(position + 1) != ']') {
+          position++;
           target.append('-');
-          element(take());
+          readClassMember(take());
         }
       } else {
-        at++;
+        position++;
         target.append(ranges);
       }
       character = take();
@@ -276,11 +282,11 @@ final class LinearPatternReader {
     target.append(']');
   }
 
-  private void element(int character) throws UntranslatableException {
+  private void readClassMember(int character) throws UntranslatableException {
     if (character == '[') {
       throw new UntranslatableException("a set of sets");
     }
-    literal(character == '\\' ? plain(take()) : character);
+    writeLiteral(character == '\\' ? decodeEscape(take()) : character);
   }
 
   /**
@@ -289,7 +295,7 @@ final class LinearPatternReader {
    */
   private @Nullable String ranges(int letter) {
     // If case is ignored, characters outside ASCII would also match some ASCII letters.
-    String rest = anyCase ? "-\\x{7F}" : "-\\x{10FFFF}";
+    String rest = ignoresCase ? "-\\x{7F}" : "-\\x{10FFFF}";
     return switch (letter) {
       case 'd' -> "0-9";
       case 'D' -> "\\x{0}-\\x{2F}\\x{3A}" + rest;
@@ -302,7 +308,7 @@ final class LinearPatternReader {
   }
 
   /** Returns the character that an escape sequence stands for. */
-  private int plain(int escaped) throws UntranslatableException {
+  private int decodeEscape(int escaped) throws UntranslatableException {
     return switch (escaped) {
       case 'a' -> 0x07;
       case 'e' -> 0x1B;
@@ -310,8 +316,8 @@ final class LinearPatternReader {
       case 'n' -> '\n';
       case 'r' -> '\r';
       case 't' -> '\t';
-      case 'u' -> number(4);
-      case 'x' -> number(2);
+      case 'u' -> readHexNumber(4);
+      case 'x' -> readHexNumber(2);
       default -> {
         if (Character.isLetterOrDigit(escaped)) {
           throw new UntranslatableException("an escape");
@@ -321,11 +327,11 @@ final class LinearPatternReader {
     };
   }
 
-  private int number(int digits) throws UntranslatableException {
-    if (source.charAt(at) == '{') {
+  private int readHexNumber(int digits) throws UntranslatableException {
+    if (source.charAt(position) == '{') {
       throw new UntranslatableException("an escape");
     }
-    at += digits;
-    return Integer.parseInt(source, at - digits, at, 16);
+    position += digits;
+    return Integer.parseInt(source, position - digits, position, 16);
   }
 }

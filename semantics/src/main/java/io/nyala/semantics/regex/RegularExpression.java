@@ -41,22 +41,27 @@ public final class RegularExpression {
   private boolean firstAttemptExceededLimit;
 
   /**
-   * Matches a text and returns the result of {@code use}, which receives the matches. The matches
-   * are only valid inside {@code use}. {@code use} may be called a second time from the start.
+   * Matches a text and returns the result of {@code consumer}, which receives the matches. The
+   * matches are only valid inside {@code consumer}. {@code consumer} may be called a second time
+   * from the start.
    *
    * @throws NyalaException SEMANTIC_ERROR if the pattern is invalid or takes too long for the text;
    *     the reason of the cancellation if the query was cancelled
    */
   public <T> T match(
-      ByteRange text, ByteRange pattern, EvaluationContext context, Function<TextMatches, T> use) {
+      ByteRange text,
+      ByteRange pattern,
+      EvaluationContext context,
+      Function<TextMatches, T> consumer) {
     BacktrackingPattern current = pattern(pattern);
     String value = text.toString();
     CancellationToken cancellation = context.cancellation();
     cancellation.check(); // Checked per value, because many short matches add up.
     if (!firstAttemptExceededLimit) {
-      long easy = FIRST_ATTEMPT_STEPS + FIRST_ATTEMPT_STEPS_PER_CHARACTER * value.length();
+      long stepLimit = FIRST_ATTEMPT_STEPS + FIRST_ATTEMPT_STEPS_PER_CHARACTER * value.length();
       try {
-        return use.apply(backtracking(current, new GuardedText(value, cancellation, easy)));
+        return consumer.apply(
+            backtracking(current, new GuardedText(value, cancellation, stepLimit)));
       } catch (TooManyStepsException | StackOverflowError e) {
         firstAttemptExceededLimit = true;
         linear = LinearPattern.of(current.source());
@@ -66,14 +71,14 @@ public final class RegularExpression {
     if (other != null && other.matchesLikeJava(value)) {
       GuardedText guarded = new GuardedText(value, cancellation, Long.MAX_VALUE);
       try {
-        return use.apply(new TextMatches.Linear(other, other.pattern().matcher(guarded)));
+        return consumer.apply(new TextMatches.Linear(other, other.pattern().matcher(guarded)));
       } catch (TextMatches.Linear.UnknownException e) {
         // RE2/J cannot give Java's answer for this expression, so it is not used for further
         // values.
         linear = null;
       }
     }
-    return matchWithHighLimit(current, value, cancellation, use);
+    return matchWithHighLimit(current, value, cancellation, consumer);
   }
 
   private static TextMatches backtracking(BacktrackingPattern pattern, GuardedText text) {
@@ -111,10 +116,10 @@ public final class RegularExpression {
       BacktrackingPattern pattern,
       String text,
       CancellationToken cancellation,
-      Function<TextMatches, T> use) {
+      Function<TextMatches, T> consumer) {
     long limit = MAX_STEPS + MAX_STEPS_PER_CHARACTER * text.length();
     return matchWithStepLimit(
-        text, cancellation, limit, guarded -> use.apply(backtracking(pattern, guarded)));
+        text, cancellation, limit, guarded -> consumer.apply(backtracking(pattern, guarded)));
   }
 
   private static <T> T matchWithStepLimit(

@@ -102,14 +102,14 @@ public final class TextCursor {
   }
 
   /**
-   * Reads a number of one to {@code most} digits. Returns −1 if there is no such number or if
+   * Reads a number of one to {@code maxDigits} digits. Returns −1 if there is no such number or if
    * another digit follows.
    */
-  long readNumber(int most) {
+  long readNumber(int maxDigits) {
     long value = 0;
     int count = 0;
     while (position < end && isDigit(data[position])) {
-      if (++count > most) {
+      if (++count > maxDigits) {
         return -1;
       }
       value = value * 10 + data[position++] - '0';
@@ -118,13 +118,13 @@ public final class TextCursor {
   }
 
   /**
-   * Reads a number of at most {@code most} digits; further digits may follow. Returns −1 if there
-   * is no digit.
+   * Reads a number of at most {@code maxDigits} digits; further digits may follow. Returns −1 if
+   * there is no digit.
    */
-  long readNumberPrefix(int most) {
+  long readNumberPrefix(int maxDigits) {
     long value = 0;
     int start = position;
-    while (position < end && position - start < most && isDigit(data[position])) {
+    while (position < end && position - start < maxDigits && isDigit(data[position])) {
       value = value * 10 + data[position++] - '0';
     }
     return position == start ? -1 : value;
@@ -134,21 +134,21 @@ public final class TextCursor {
    * Reads a year: four digits, or more digits after a sign. Returns {@code Long.MIN_VALUE} if there
    * is none.
    */
-  long readIsoYear(int most) {
+  long readIsoYear(int maxDigits) {
     boolean negative = accept('-');
-    boolean far = !negative && accept('+');
-    long year = readNumber(far ? 5 : 4, far || negative ? most : 4);
+    boolean hasPlusSign = !negative && accept('+');
+    long year = readNumber(hasPlusSign ? 5 : 4, hasPlusSign || negative ? maxDigits : 4);
     if (year < 0 || negative && year == 0) {
       return Long.MIN_VALUE;
     }
     return negative ? -year : year;
   }
 
-  /** Works as {@link #readNumber(int)}, but requires at least {@code least} digits. */
-  long readNumber(int least, int most) {
+  /** Works as {@link #readNumber(int)}, but requires at least {@code minDigits} digits. */
+  long readNumber(int minDigits, int maxDigits) {
     int start = position;
-    long value = readNumber(most);
-    return position - start >= least ? value : -1;
+    long value = readNumber(maxDigits);
+    return position - start >= minDigits ? value : -1;
   }
 
   /** Sets {@code result} to the part of the text that has not been read. */

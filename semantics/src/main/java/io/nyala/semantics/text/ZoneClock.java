@@ -51,11 +51,11 @@ public final class ZoneClock {
   }
 
   /** Sets the zone and returns this clock. */
-  public ZoneClock setZone(ZoneId wanted) {
-    if (!wanted.equals(zone)) {
-      zone = wanted;
-      rules = wanted.getRules();
-      name = wanted.getId().getBytes(StandardCharsets.US_ASCII);
+  public ZoneClock setZone(ZoneId newZone) {
+    if (!newZone.equals(zone)) {
+      zone = newZone;
+      rules = newZone.getRules();
+      name = newZone.getId().getBytes(StandardCharsets.US_ASCII);
       offsetValidTo = Long.MIN_VALUE;
     }
     return this;

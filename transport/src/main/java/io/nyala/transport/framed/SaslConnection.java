@@ -192,14 +192,14 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   private void negotiate(Channel channel, SaslFrame.Negotiation frame) throws IOException {
     switch (frame.status()) {
       case START -> {
-        String asked = new String(frame.payload(), StandardCharsets.US_ASCII);
-        SaslAcceptor acceptor = acceptors.get(asked);
+        String requestedMechanism = new String(frame.payload(), StandardCharsets.US_ASCII);
+        SaslAcceptor acceptor = acceptors.get(requestedMechanism);
         if (handshake != null || acceptor == null) {
           throw new MalformedFrameException(
               "Unsupported mechanism type; this server supports "
                   + acceptors.keySet().stream().sorted().collect(joining(", ")));
         }
-        mechanism = asked;
+        mechanism = requestedMechanism;
         handshake = acceptor.begin();
         finishFrame(channel);
       }
@@ -253,12 +253,12 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
 
   private void serve(Channel channel, byte[] frame) throws Exception {
     SaslSession current = session;
-    Peer who = peer;
-    if (current == null || who == null) {
+    Peer currentPeer = peer;
+    if (current == null || currentPeer == null) {
       throw new MalformedFrameException("unexpected message before the end of the handshake");
     }
     byte[] message = current.wraps() ? current.unwrap(frame, 0, frame.length) : frame;
-    ByteBuffer answer = handler.handle(who, ByteBuffer.wrap(message));
+    ByteBuffer answer = handler.handle(currentPeer, ByteBuffer.wrap(message));
     if (answer == null) {
       finishFrame(channel);
       return;
@@ -292,12 +292,12 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
 
   /** Ends the running frame and starts the next one. */
   private void finishFrame(Channel channel) {
-    boolean gone;
+    boolean isClosed;
     synchronized (lock) {
       running = false;
-      gone = closed;
+      isClosed = closed;
     }
-    if (gone) {
+    if (isClosed) {
       release();
     } else {
       runNext(channel);
@@ -381,11 +381,11 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
       idle = !running;
       queue.clear();
     }
-    Peer who = peer;
+    Peer currentPeer = peer;
     if (idle) {
       release();
-    } else if (authenticated && who != null) {
-      handler.onAbandoned(who);
+    } else if (authenticated && currentPeer != null) {
+      handler.onAbandoned(currentPeer);
     }
     context.fireChannelInactive();
   }
@@ -401,7 +401,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
       }
       running = true;
     }
-    Runnable farewell =
+    Runnable cleanup =
         () -> {
           if (session != null) {
             session.dispose();
@@ -413,9 +413,9 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
           }
         };
     try {
-      workers.execute(farewell);
+      workers.execute(cleanup);
     } catch (RejectedExecutionException e) {
-      farewell.run();
+      cleanup.run();
     }
   }
 

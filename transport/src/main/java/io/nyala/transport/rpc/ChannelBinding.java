@@ -73,7 +73,7 @@ final class ChannelBinding {
     return this != CLEAR_TEXT;
   }
 
-  boolean matches(byte[] told) {
-    return MessageDigest.isEqual(digest, told);
+  boolean matches(byte[] peerDigest) {
+    return MessageDigest.isEqual(digest, peerDigest);
   }
 }

@@ -131,12 +131,12 @@ final class ClientConnection {
                 return;
               }
               Channel channel = connected.channel();
-              boolean late;
+              boolean isTerminated;
               synchronized (lock) {
-                late = terminationReason != null;
+                isTerminated = terminationReason != null;
                 connectedChannel = channel;
               }
-              if (late) {
+              if (isTerminated) {
                 channel.close();
               } else {
                 channel
@@ -149,10 +149,10 @@ final class ClientConnection {
             });
   }
 
-  private SslHandler createTlsHandler(RpcTls speaking, ExecutorService tasks)
+  private SslHandler createTlsHandler(RpcTls rpcTls, ExecutorService tasks)
       throws GeneralSecurityException {
     SslHandler handler =
-        new SslHandler(speaking.createClientEngine(address.host(), address.port()), tasks);
+        new SslHandler(rpcTls.createClientEngine(address.host(), address.port()), tasks);
     handler.setHandshakeTimeoutMillis(options.connectTimeout().toMillis());
     return handler;
   }

@@ -65,9 +65,9 @@ record Hello(RpcChannel channel, byte[] random) {
     if (channel != CONTROL && channel != DATA) {
       throw new MalformedFrameException("unknown channel " + channel);
     }
-    byte[] told = new byte[ChannelBinding.DIGEST_BYTES];
-    plain.get(told);
-    if (!binding.matches(told)) {
+    byte[] peerDigest = new byte[ChannelBinding.DIGEST_BYTES];
+    plain.get(peerDigest);
+    if (!binding.matches(peerDigest)) {
       throw new MalformedFrameException(
           "possible man in the middle: the two sides see different certificates");
     }

@@ -168,10 +168,10 @@ public final class NettyRpcServer implements AutoCloseable {
     connections.add(channel);
     pending.onOpened(channel);
     tls.ifPresent(
-        spoken ->
+        rpcTls ->
             channel
                 .pipeline()
-                .addLast(new TlsDetector(spoken, handshakeExecutor, options.connectTimeout())));
+                .addLast(new TlsDetector(rpcTls, handshakeExecutor, options.connectTimeout())));
     channel
         .pipeline()
         .addLast("frames", new SaslFrameDecoder(HANDSHAKE_FRAME_BYTES))

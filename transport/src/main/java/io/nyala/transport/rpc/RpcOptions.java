@@ -42,8 +42,8 @@ public record RpcOptions(
    * Returns the error message for a payload that exceeds the limit, which happens for very long
    * rows or statements.
    */
-  String describeTooLarge(String what, ByteBuffer payload) {
-    return what
+  String describeTooLarge(String subject, ByteBuffer payload) {
+    return subject
         + " is too large: "
         + payload.remaining()
         + " bytes, the limit is "

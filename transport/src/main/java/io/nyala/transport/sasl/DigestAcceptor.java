@@ -67,15 +67,15 @@ public final class DigestAcceptor implements SaslAcceptor {
 
   private void handleCallbacks(Callback[] callbacks)
       throws UnsupportedCallbackException, SaslException {
-    String claimed = null;
+    String claimedName = null;
     for (Callback callback : callbacks) {
-      if (callback instanceof NameCallback asked) {
-        claimed = asked.getDefaultName();
+      if (callback instanceof NameCallback nameCallback) {
+        claimedName = nameCallback.getDefaultName();
       }
     }
     for (Callback callback : callbacks) {
       if (callback instanceof PasswordCallback password) {
-        password.setPassword(tokens.secret(requireNonNull(claimed)));
+        password.setPassword(tokens.secret(requireNonNull(claimedName)));
       } else if (callback instanceof AuthorizeCallback authorize) {
         GssapiAcceptor.authorize(authorize);
       } else if (!(callback instanceof NameCallback || callback instanceof RealmCallback)) {

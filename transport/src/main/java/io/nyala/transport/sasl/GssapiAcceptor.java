@@ -66,9 +66,9 @@ public final class GssapiAcceptor implements SaslAcceptor {
       }
 
       @Override
-      public byte[] evaluate(byte[] response, boolean lastOfClient) throws SaslException {
+      public byte[] evaluate(byte[] response, boolean isLastClientToken) throws SaslException {
         try {
-          return runAs(acceptor, () -> exchange.evaluate(response, lastOfClient));
+          return runAs(acceptor, () -> exchange.evaluate(response, isLastClientToken));
         } catch (SaslException e) {
           throw TicketTimeException.of(e).map(SaslException.class::cast).orElse(e);
         }
@@ -117,11 +117,11 @@ public final class GssapiAcceptor implements SaslAcceptor {
    * Authorizes a client only under its own authenticated name. SASL lets a client request another
    * authorization id; such impersonation is refused.
    */
-  static void authorize(AuthorizeCallback asked) {
-    boolean same = asked.getAuthenticationID().equals(asked.getAuthorizationID());
-    asked.setAuthorized(same);
+  static void authorize(AuthorizeCallback callback) {
+    boolean same = callback.getAuthenticationID().equals(callback.getAuthorizationID());
+    callback.setAuthorized(same);
     if (same) {
-      asked.setAuthorizedID(asked.getAuthenticationID());
+      callback.setAuthorizedID(callback.getAuthenticationID());
     }
   }
 }

@@ -62,7 +62,7 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
   }
 
   @Override
-  public byte[] evaluate(byte[] response, boolean lastOfClient) throws SaslException {
+  public byte[] evaluate(byte[] response, boolean isLastClientToken) throws SaslException {
     try {
       return switch (step) {
         case CONTEXT -> accept(response);
@@ -72,7 +72,7 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
           }
           yield offer(allowedProtections);
         }
-        case CHOICE -> acceptChoice(response, lastOfClient);
+        case CHOICE -> acceptChoice(response, isLastClientToken);
         case COMPLETE -> throw new SaslException("the handshake is complete");
       };
     } catch (GSSException | RuntimeException e) {
@@ -105,7 +105,7 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
     return context.wrap(message, 0, message.length, new MessageProp(0, false));
   }
 
-  private byte[] acceptChoice(byte[] response, boolean lastOfClient)
+  private byte[] acceptChoice(byte[] response, boolean isLastClientToken)
       throws GSSException, SaslException {
     MessageProp properties = new MessageProp(0, false);
     ByteBuffer message = ByteBuffer.wrap(context.unwrap(response, 0, response.length, properties));
@@ -115,8 +115,8 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
     }
     int choice = message.getInt();
     String client = context.getSrcName().toString();
-    String actsFor = StandardCharsets.UTF_8.decode(message).toString();
-    if (!actsFor.isEmpty() && !actsFor.equals(client)) {
+    String authorizationId = StandardCharsets.UTF_8.decode(message).toString();
+    if (!authorizationId.isEmpty() && !authorizationId.equals(client)) {
       throw new SaslException(
           "the client requests to act for another user, which is not supported here");
     }
@@ -129,8 +129,8 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
                     new SaslException(
                         "the client chose a quality of protection that was not offered"));
     boolean pureSasl =
-        !lastOfClient
-            && !actsFor.isEmpty()
+        !isLastClientToken
+            && !authorizationId.isEmpty()
             && (choice & MAX_MESSAGE_BYTES) == PURE_SASL_MAX_MESSAGE_BYTES;
     if (pureSasl && layer != AUTHENTICATION) {
       if (!allowedProtections.contains(AUTHENTICATION)) {

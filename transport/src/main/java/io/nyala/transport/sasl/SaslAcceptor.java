@@ -24,9 +24,9 @@ public interface SaslAcceptor {
     /**
      * Processes the client's next token, see {@link #evaluate(byte[])}.
      *
-     * @param lastOfClient whether the client marked this token as its last one
+     * @param isLastClientToken whether the client marked this token as its last one
      */
-    default byte[] evaluate(byte[] response, boolean lastOfClient) throws SaslException {
+    default byte[] evaluate(byte[] response, boolean isLastClientToken) throws SaslException {
       return evaluate(response);
     }
 

@@ -36,20 +36,21 @@ public final class ThreadPool {
   /**
    * Creates a pool whose threads end after a minute without work.
    *
-   * @param threads maximum number of threads
-   * @param waiting approximate number of tasks that may wait for a thread; further ones are
+   * @param maxThreads maximum number of threads
+   * @param maxQueuedTasks approximate number of tasks that may wait for a thread; further ones are
    *     rejected
    */
-  public static ThreadPoolExecutor of(int threads, int waiting, ThreadFactory factory) {
+  public static ThreadPoolExecutor of(int maxThreads, int maxQueuedTasks, ThreadFactory factory) {
     return new ThreadPoolExecutor(
         0,
-        threads,
+        maxThreads,
         IDLE_SECONDS,
         TimeUnit.SECONDS,
         new HandoffQueue(),
         factory,
         (task, pool) -> {
-          boolean full = waiting < Integer.MAX_VALUE && pool.getQueue().size() >= waiting;
+          boolean full =
+              maxQueuedTasks < Integer.MAX_VALUE && pool.getQueue().size() >= maxQueuedTasks;
           if (full || pool.isShutdown()) {
             throw new RejectedExecutionException("all threads are busy, or the pool is closed");
           }

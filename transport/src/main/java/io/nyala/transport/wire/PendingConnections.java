@@ -55,16 +55,16 @@ public final class PendingConnections {
   }
 
   @GuardedBy("this")
-  private @Nullable SocketChannel chooseConnectionToClose(InetAddress newcomer) {
-    int ofAddress = 0;
+  private @Nullable SocketChannel chooseConnectionToClose(InetAddress newAddress) {
+    int countForAddress = 0;
     SocketChannel eldest = null;
     for (Map.Entry<SocketChannel, InetAddress> entry : pending.entrySet()) {
-      if (entry.getValue().equals(newcomer)) {
-        ofAddress++;
+      if (entry.getValue().equals(newAddress)) {
+        countForAddress++;
         eldest = eldest == null ? entry.getKey() : eldest;
       }
     }
-    if (ofAddress > limitPerAddress) {
+    if (countForAddress > limitPerAddress) {
       return eldest;
     }
     return pending.size() > limit ? pending.keySet().iterator().next() : null;

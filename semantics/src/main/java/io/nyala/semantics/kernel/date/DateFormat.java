@@ -42,7 +42,7 @@ public final class DateFormat {
    * Maximum length of a pattern in bytes. It is limited because the JDK's formatters cannot be
    * interrupted.
    */
-  private static final int MAX_PATTERN = 1000;
+  private static final int MAX_PATTERN_BYTES = 1000;
 
   /** The style that applies unless the session sets another. */
   static final ByteRange SMART = ByteRange.ofLiteral("smart".getBytes(StandardCharsets.US_ASCII));
@@ -69,10 +69,13 @@ public final class DateFormat {
         && ByteRange.equal(style, lastStyle)) {
       return;
     }
-    if (pattern.length > MAX_PATTERN) {
+    if (pattern.length > MAX_PATTERN_BYTES) {
       throw new NyalaException(
           ErrorCode.BATCH_TOO_LARGE,
-          "A pattern of dates has " + pattern.length + " bytes. Shorten it to " + MAX_PATTERN);
+          "A pattern of dates has "
+              + pattern.length
+              + " bytes. Shorten it to "
+              + MAX_PATTERN_BYTES);
     }
     byte[] patternCopy = pattern.toByteArray();
     byte[] styleCopy = style.toByteArray();

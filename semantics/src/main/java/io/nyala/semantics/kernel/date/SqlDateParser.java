@@ -74,7 +74,7 @@ final class SqlDateParser {
     if (position < text.length()) {
       throw mismatch();
     }
-    return date().atTime(time());
+    return buildDate().atTime(buildTime());
   }
 
   private DateTimeException mismatch() {
@@ -162,11 +162,11 @@ final class SqlDateParser {
     return century + year + (year >= 50 && !second ? -100 : year < 50 && second ? 100 : 0);
   }
 
-  private int value(SqlDateField field, int otherwise) {
-    return values.getOrDefault(field, otherwise);
+  private int value(SqlDateField field, int defaultValue) {
+    return values.getOrDefault(field, defaultValue);
   }
 
-  private LocalDate date() {
+  private LocalDate buildDate() {
     if (values.containsKey(SqlDateField.ISO_YEAR)) {
       int week = value(SqlDateField.ISO_WEEK, 1);
       LocalDate first =
@@ -188,7 +188,7 @@ final class SqlDateParser {
    * Builds the time of day from the parsed fields. As in Hive, zones are checked but have no
    * effect.
    */
-  private LocalTime time() {
+  private LocalTime buildTime() {
     if (value(SqlDateField.ZONE_HOUR, 0) > MAX_ZONE_HOUR
         || value(SqlDateField.ZONE_MINUTE, 0) > 59) {
       throw mismatch();
