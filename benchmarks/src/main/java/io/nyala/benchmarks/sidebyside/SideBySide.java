@@ -52,8 +52,8 @@ public final class SideBySide implements Callable<Integer> {
       description =
           "Engines, in this order: duckdb (Parquet), duckdb-native, nyala, trino, spark; and Nyala"
               + " with one setting changed: nyala-uncached, nyala-local-reads, nyala-two-executors,"
-              + " nyala-new-texts, nyala-interpreted; or all (default: ${DEFAULT-VALUE}). Unavailable engines are"
-              + " skipped and listed in the report.")
+              + " nyala-new-texts, nyala-interpreted; or all (default: ${DEFAULT-VALUE})."
+              + " Unavailable engines are skipped and listed in the report.")
   private List<String> peers = List.of();
 
   @Option(

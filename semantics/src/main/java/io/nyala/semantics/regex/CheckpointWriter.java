@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Estimates how long a valid Java regular expression can work without reading a character, and
  * writes the expression again with checkpoints. {@link GuardedText} counts only reads, so it cannot
  * detect this work. Examples are counted repetitions of empty groups, chains of alternatives that
- * are all empty, or anchors that fail at each position of a long text.
+ * are all empty, and anchors that fail at each position of a long text.
  *
  * <p>A checkpoint is a lookahead that always succeeds. A matcher with transparent bounds calls
  * {@code length()} on the text at each lookahead, where the match can be stopped. There is a
