@@ -10,11 +10,11 @@ public interface ClusterMembership {
 
   /**
    * Registers a listener that receives the new list of executors after each change. The listener is
-   * called on a thread of the membership and must not block.
+   * called on the thread that detects the change, and must not block.
    */
   Registration listen(Consumer<List<ExecutorNode>> listener);
 
-  /** Removes the listener when it is closed. */
+  /** The registration of a listener. Closing it removes the listener. */
   @FunctionalInterface
   interface Registration extends AutoCloseable {
     @Override

@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster members that answer calls. A killed process stays a member for the seconds until its
- * ZooKeeper session expires, although calls to the process fail at once. An executor that does not
- * answer is a suspect: it gets no new work until it answers a ping or restarts under a new id. This
- * class does not handle queries that already run on a suspect. Thread-safe.
+ * Filters the cluster membership down to the executors that answer calls. A killed process stays a
+ * member for the seconds until its ZooKeeper session expires, although calls to the process fail at
+ * once. An executor that does not answer is marked as a suspect. A suspect gets no new work until
+ * it answers a ping or restarts under a new id. This class does not handle queries that already run
+ * on a suspect. Thread-safe.
  */
 public final class ReachableExecutors implements ClusterMembership {
   private static final Logger LOG = LoggerFactory.getLogger(ReachableExecutors.class);
@@ -27,8 +28,10 @@ public final class ReachableExecutors implements ClusterMembership {
   private final Set<String> suspects = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param ping completes when the executor has answered; must fail within a bounded time if it
-   *     does not answer
+   * Creates a filtered view of {@code members}.
+   *
+   * @param ping sends a ping to an executor. The returned future completes when the executor has
+   *     answered, and must fail within a bounded time if there is no answer.
    */
   public ReachableExecutors(
       ClusterMembership members, Function<ExecutorNode, CompletableFuture<?>> ping) {

@@ -25,12 +25,12 @@ public final class SemanticExpressions implements ProcessorFactory {
     this.compiler = requireNonNull(compiler);
   }
 
-  /** Compiles expressions, and interprets those that cannot be compiled. */
+  /** Returns a factory that compiles expressions, and interprets those that cannot be compiled. */
   public static SemanticExpressions compiling() {
     return new SemanticExpressions(io.nyala.semantics.compile.ExpressionCompiler.compiling());
   }
 
-  /** Interprets all expressions. */
+  /** Returns a factory that interprets all expressions. */
   public static SemanticExpressions interpreting() {
     return new SemanticExpressions(io.nyala.semantics.compile.ExpressionCompiler.interpreting());
   }

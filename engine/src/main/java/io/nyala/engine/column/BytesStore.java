@@ -24,8 +24,9 @@ final class BytesStore extends ColumnStore {
   private static final long PAGE_HEADER_BYTES = VectorSizes.of(new byte[0]);
 
   /**
-   * Number of bytes of a value that a sort number contains. The eighth byte of the number holds how
-   * many bytes of the value follow the common prefix, capped at 8.
+   * Number of bytes of a value that fit into a sort number (see {@link #computeSortNumbers}). The
+   * eighth byte of the sort number holds the length of the value after the common prefix, capped at
+   * 8.
    */
   private static final int SORT_NUMBER_VALUE_BYTES = 7;
 
@@ -37,8 +38,8 @@ final class BytesStore extends ColumnStore {
   private int pageCount;
 
   /**
-   * Index of the page that receives short values, -1 before the first one. {@link #usedBytes} is
-   * the number of bytes used in it.
+   * Index of the page to which short values are appended, or -1 if there is no such page yet.
+   * {@link #usedBytes} is the number of bytes used in that page.
    */
   private int sharedPageIndex = -1;
 
@@ -214,8 +215,8 @@ final class BytesStore extends ColumnStore {
   }
 
   /**
-   * Builds each number from the bytes that follow the prefix common to all rows, and then the count
-   * of these bytes.
+   * Computes each sort number from the first bytes after the prefix that all rows have in common,
+   * followed by the count of these bytes.
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {
@@ -233,6 +234,8 @@ final class BytesStore extends ColumnStore {
               ? 0
               : SortPrefix.of(pages[(int) (address >>> 32)], (int) address + same, length)
                   ^ Long.MIN_VALUE;
+      // Long suffixes: seven value bytes and one length byte, with the sign bit flipped for signed
+      // order. Short suffixes: all value bytes, followed by the length in the lowest three bits.
       numbers[i] =
           most > SORT_NUMBER_VALUE_BYTES
               ? (bytes & -1L << Byte.SIZE | length) ^ Long.MIN_VALUE
@@ -298,9 +301,10 @@ final class BytesStore extends ColumnStore {
   }
 
   /**
-   * Returns an upper bound for the growth of the shared pages. A small page doubles its size, and
-   * its old array exists until it has been copied. Further large pages are added behind a large
-   * one; each of them wastes less than {@link #MAX_SHARED_VALUE_BYTES} bytes.
+   * Returns an upper bound for the bytes allocated when short values are appended. A page below the
+   * full size doubles, and its old array stays in memory until it has been copied. After a
+   * full-size page, new full-size pages are added, and each wastes less than {@link
+   * #MAX_SHARED_VALUE_BYTES} bytes (1/16 of a page).
    */
   private long sharedPageGrowthBytes(long more) {
     int page = sharedPageIndex < 0 ? 0 : pages[sharedPageIndex].length;

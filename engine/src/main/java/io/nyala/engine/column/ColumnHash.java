@@ -14,9 +14,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's hash of rows. It is the same on every executor and for every encoding of a column.
- * It determines the slot of a row in a hash table and its partition in an exchange. Hive's bucket
- * hash is a different function, which is in the {@code semantics} module.
+ * Computes the engine's hash of rows. The hash is identical on every executor and for every
+ * encoding of a column. The hash determines the slot of a row in a hash table and its partition in
+ * an exchange. Hive's bucket hash is a different function, which is in the {@code semantics}
+ * module.
  */
 public final class ColumnHash {
   private static final VarHandle LONG_VIEW =
@@ -35,8 +36,8 @@ public final class ColumnHash {
   }
 
   /**
-   * Replaces the hashes by other hashes of the same rows, so that one partition can be partitioned
-   * again.
+   * Scrambles the hashes in place, so that the rows of one partition can be split into smaller
+   * partitions.
    */
   public static void rehash(long[] hashes, int count) {
     for (int i = 0; i < count; i++) {
@@ -143,7 +144,9 @@ public final class ColumnHash {
     }
   }
 
-  /** Returns the same bits for equal values: there is one NaN and one zero. */
+  /**
+   * Returns the bits of a double, with all NaNs mapped to one bit pattern and -0.0 mapped to 0.0.
+   */
   static long canonicalBits(double value) {
     return Double.doubleToLongBits(value + 0.0);
   }

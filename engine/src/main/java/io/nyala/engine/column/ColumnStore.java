@@ -158,7 +158,7 @@ public abstract sealed class ColumnStore
     SortPrefix.of(column, count, prefixes);
   }
 
-  /** What equal numbers from {@link #computeSortNumbers} say about the rows. */
+  /** Describes what can be concluded from equal results of {@link #computeSortNumbers}. */
   public enum SortNumberPrecision {
     /** Rows with equal numbers have equal values. */
     EXACT,
@@ -167,7 +167,7 @@ public abstract sealed class ColumnStore
      * these rows alone may distinguish them.
      */
     PARTIAL,
-    /** The numbers say nothing. The rows have to be compared. */
+    /** The numbers carry no information about the order. The values must be compared directly. */
     NONE
   }
 

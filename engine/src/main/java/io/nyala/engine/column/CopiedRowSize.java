@@ -18,7 +18,8 @@ public final class CopiedRowSize {
   private static final int FIXED_BYTES_PER_VALUE = 16;
 
   /**
-   * If the texts of a column take no more bytes than this in total, its rows do not count as wide.
+   * A string column whose data array has at most this many bytes is narrow: all its rows can be
+   * copied at once.
    */
   private static final int MAX_NARROW_TEXT_BYTES = 256;
 
@@ -35,7 +36,10 @@ public final class CopiedRowSize {
         : memory.batchRows(all, bytes(batch), batch.size());
   }
 
-  /** Decides without looking at each row, because most columns are numbers or short texts. */
+  /**
+   * Returns whether all values of the column are known to be small. Does not inspect single rows,
+   * because most columns contain numbers or short strings.
+   */
   private static boolean isNarrow(Vector column) {
     if (column instanceof LazyVector lazy && !lazy.isLoaded()) {
       return true;

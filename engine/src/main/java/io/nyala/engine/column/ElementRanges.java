@@ -4,9 +4,9 @@ import io.nyala.spi.vector.RangeVector;
 import io.nyala.spi.vector.Vector;
 
 /**
- * The elements of several arrays, or the entries of several maps, one after the other. The first
- * {@code lengths[0]} elements of {@code positions} are the child positions of the first row, and so
- * on.
+ * The positions of the elements of several arrays, or of the entries of several maps, listed row by
+ * row. The first {@code lengths[0]} values of {@code positions} are the positions of the first
+ * row's elements in the child vector. The positions of the second row follow, and so on.
  */
 @SuppressWarnings("ArrayRecordComponent") // a view over arrays; never compared for equality
 public record ElementRanges(int[] lengths, int[] positions) {
@@ -35,7 +35,10 @@ public record ElementRanges(int[] lengths, int[] positions) {
     return positions.length;
   }
 
-  /** Selects these positions from one of the children. */
+  /**
+   * Returns the values at {@code positions} of a child vector: the elements, the keys or the
+   * values.
+   */
   public DecodedColumn select(Vector child) {
     return DecodedColumn.of(child).select(positions, positions.length);
   }

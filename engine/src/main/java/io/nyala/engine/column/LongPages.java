@@ -4,8 +4,8 @@ import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 
 /**
- * A growing array of longs. It consists of pages of 256 KiB, so that the garbage collector does not
- * treat any array as humongous. New elements are 0. Not thread-safe.
+ * A growing array of longs. It consists of pages of 256 KiB, because the G1 garbage collector
+ * handles very large ("humongous") arrays inefficiently. New elements are 0. Not thread-safe.
  */
 public final class LongPages {
   static final int PAGE_SHIFT = 15;

@@ -174,7 +174,7 @@ final class RangeStore extends ColumnStore {
     return Integer.compare(lengths.get(row), base.lengths()[p]);
   }
 
-  /** Gives all rows the same prefix, so that prefixes decide nothing. */
+  /** Writes 0 as the prefix of every row, so that a sort always compares the full values. */
   @Override
   public void computeSortPrefixes(int from, int count, long[] prefixes) {
     Arrays.fill(prefixes, 0, count, 0);

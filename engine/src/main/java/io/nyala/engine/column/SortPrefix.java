@@ -8,14 +8,16 @@ import io.nyala.spi.vector.TimestampVector;
 import java.util.Arrays;
 
 /**
- * Converts values to longs whose signed order is the order of the values, as far as 64 bits can
- * express it.
+ * Converts values to longs whose signed order is the order of the values. Values that need more
+ * than 64 bits can have equal prefixes although they differ.
  */
 final class SortPrefix {
   private SortPrefix() {}
 
   static long of(double value) {
     long bits = ColumnHash.canonicalBits(value);
+    // Inverts all bits except the sign of a negative double, so that the longs order as the doubles
+    // do.
     return bits ^ ((bits >> 63) & Long.MAX_VALUE);
   }
 
@@ -30,6 +32,10 @@ final class SortPrefix {
     return high < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
   }
 
+  /**
+   * Converts the first eight bytes, big-endian. The sign bit is flipped, so that the signed order
+   * of the result is the unsigned order of the bytes.
+   */
   static long of(byte[] data, int start, int length) {
     long prefix = 0;
     int bytes = Math.min(8, length);

@@ -75,8 +75,8 @@ final class TimestampStore extends ColumnStore {
   }
 
   /**
-   * Uses the seconds since the earliest value combined with the nanoseconds if the time span is
-   * short enough, else the seconds alone.
+   * Computes sort numbers from the seconds since the earliest value and the nanoseconds. If the
+   * time span is too long for both to fit into a long, uses only the seconds.
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {

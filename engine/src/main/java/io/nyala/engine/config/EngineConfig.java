@@ -163,7 +163,10 @@ public record EngineConfig(
           "ms",
           "Time without a call from its coordinator after which an executor releases a query.");
 
-  /** All configuration keys, for the check for unknown keys and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS =
       List.of(
           WORKER_THREADS,

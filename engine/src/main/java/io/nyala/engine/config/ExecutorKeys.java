@@ -31,7 +31,10 @@ public final class ExecutorKeys {
           "/default-rack",
           "Network location (rack) of nyala.executor.host.");
 
-  /** All configuration keys, for the check for unknown keys and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS = List.of(INTERNAL_PORT, ADVERTISED_HOST, HOST, RACK);
 
   private ExecutorKeys() {}

@@ -26,7 +26,7 @@ public record Pools(Map<String, Integer> weights) {
     public static final Pool ALL = new Pool("", 1);
   }
 
-  /** Gives every user a pool of weight 1. */
+  /** The default configuration, in which every user has a separate pool of weight 1. */
   public static final Pools OF_USERS = new Pools(Map.of());
 
   private static final int MAX_WEIGHT = 1000;
@@ -45,7 +45,10 @@ public record Pools(Map<String, Integer> weights) {
               + " of weight 1. Set this key on coordinators and executors.",
           Pools::parse);
 
-  /** All configuration keys, for the check for unknown keys and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS = List.of(POOLS);
 
   public Pools {

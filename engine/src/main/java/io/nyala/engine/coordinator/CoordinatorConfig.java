@@ -59,7 +59,10 @@ public record CoordinatorConfig(
           "Time without an answer after which the coordinator considers an executor lost. It must"
               + " exceed nyala.engine.exchange.wait of the executors.");
 
-  /** All configuration keys, for the check for unknown keys and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS =
       List.of(CONCURRENT, QUEUED, RESULT_BUFFER, RESULT_FETCH, EXECUTOR_TIMEOUT);
 

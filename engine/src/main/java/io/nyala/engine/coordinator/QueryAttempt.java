@@ -38,6 +38,8 @@ final class QueryAttempt {
   private final ArrayDeque<VectorBatch> heldBatches = new ArrayDeque<>();
 
   /**
+   * Creates an attempt that has not started yet.
+   *
    * @param whole whether rows are buffered until the whole result has arrived. Queries that write
    *     need this: their result consists of the writers' reports, and the query can be retried
    *     until the last writer is done.
@@ -141,8 +143,8 @@ final class QueryAttempt {
 
   /**
    * Replaces the address in an EXECUTOR_LOST error by the executor's declared host name, because an
-   * executor that reports the loss of a peer knows only the peer's address. Also marks the lost
-   * executor as a suspect.
+   * executor that reports the loss of a peer knows only the peer's address. Also excludes the lost
+   * executor from scheduling until it answers again.
    */
   NyalaException withHostName(NyalaException error) {
     if (error.code() != ErrorCode.EXECUTOR_LOST) {

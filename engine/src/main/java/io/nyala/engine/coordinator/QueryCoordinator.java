@@ -29,8 +29,12 @@ public final class QueryCoordinator {
   private final CoordinatorConfig config;
 
   /**
-   * @param clients shared clients, usually {@link ExecutorClients}
-   * @param memory account of the coordinator, charged with result pages until the client takes them
+   * Creates a coordinator.
+   *
+   * @param clients returns the RPC client for an executor's address; usually an {@link
+   *     ExecutorClients}
+   * @param memory the coordinator's memory account, which is charged for result pages until the
+   *     client fetches them
    */
   public QueryCoordinator(
       ClusterMembership membership,
@@ -62,7 +66,7 @@ public final class QueryCoordinator {
    * Starts or queues a query. Does not block. Failures after admission are reported through the
    * returned execution.
    *
-   * @param splits by plan node id of the scan
+   * @param splits the splits of each scan, keyed by the scan's plan node id
    * @throws io.nyala.spi.error.NyalaException QUEUE_FULL if too many queries are waiting already
    */
   public QueryExecution execute(

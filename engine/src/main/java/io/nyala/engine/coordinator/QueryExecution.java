@@ -36,13 +36,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The execution of one query on the cluster. Its steps run on the threads that complete remote
- * calls and never block. The query is released on all executors, whether it succeeds or not.
+ * calls and never block. The query's resources are released on all executors, whether it succeeds
+ * or not.
  *
  * <p>If an executor is lost, the query is retried once on the other executors. A retry requires
- * that no result row has been handed out, or that the consumer of the result can discard all rows
- * that it has received. Queries that write can be retried too: each attempt writes files of its
- * own, and only files that the writers of the successful attempt report are committed. These
- * reports are handed out when the last one has arrived.
+ * that no result row has been returned to the consumer, or that the consumer of the result can
+ * discard all rows that it has received. Queries that write can be retried too: each attempt writes
+ * files of its own, and only files that the writers of the successful attempt report are committed.
+ * These reports are returned only after the last one has arrived.
  *
  * <p>Thread-safe, except that only one thread at a time may read the results.
  */
@@ -70,8 +71,8 @@ public final class QueryExecution {
   private boolean rowsHandedOut;
 
   /**
-   * The loss of an executor after the first row was handed out. The thread that polls the results
-   * decides whether the query is retried.
+   * The error for an executor that was lost after the first result row was returned, or null. The
+   * thread that polls the results decides whether the query is retried.
    */
   private @Nullable NyalaException pendingExecutorLoss;
 
@@ -423,6 +424,8 @@ public final class QueryExecution {
    */
   private final class AttemptResults implements ResultStream {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** Asks the consumer to discard the rows it has received, and returns whether it did. */
     private BooleanSupplier retraction = () -> false;
 
     @Override
@@ -446,7 +449,7 @@ public final class QueryExecution {
         batch = current.poll();
       } catch (NyalaException e) {
         onAttemptFailed(current, e);
-        runningAttempt(); // throws unless the query is retried
+        runningAttempt(); // throws the query's failure unless the query is being retried
         return null;
       }
       if (batch == null && current.isFinished() && isCurrent(current)) {
@@ -456,7 +459,7 @@ public final class QueryExecution {
     }
 
     /**
-     * Handles the loss of an executor after the first row was handed out: retries the query if the
+     * Handles the loss of an executor after the first row was returned: retries the query if the
      * consumer of the result discards all rows that it has received, and fails the query otherwise.
      */
     private void retryOrFail() {
@@ -486,8 +489,9 @@ public final class QueryExecution {
     }
 
     /**
-     * Records that rows are handed out, so that a retry requires the consumer to discard them.
-     * Returns false if the attempt has just been replaced.
+     * Records that rows of the attempt are being returned to the consumer. A later retry then
+     * requires the consumer to discard them. Returns false if the attempt has failed or has been
+     * replaced in the meantime.
      */
     private boolean markRowsHandedOut(QueryAttempt current) {
       synchronized (lock) {

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of a query that runs on one executor, seen from the coordinator. Thread-safe. */
 final class RemoteQuery {
-  /** The last part of the message that a user reads. The query profile leaves it out. */
+  /**
+   * The advice at the end of the error message for a lost executor. The query profile omits this
+   * advice.
+   */
   static final String RETRY_ADVICE = "; run the query again.";
 
   private final ExecutorNode executor;
@@ -121,8 +124,8 @@ final class RemoteQuery {
   }
 
   /**
-   * Creates the tasks on the executor. Fails after {@link #release}, because a release must find
-   * every task that was created.
+   * Creates the tasks on the executor. Fails if {@link #release} has been called, because tasks
+   * created after the release would never be released.
    */
   synchronized CompletableFuture<Void> create() {
     if (released) {
@@ -172,7 +175,10 @@ final class RemoteQuery {
     return TaskProtocol.newQueryMessage(request.constants().queryId(), request.epoch());
   }
 
-  /** Calls the executor. If the call or its answer is lost, the error names the executor. */
+  /**
+   * Calls the executor. If the call or its answer is lost, the future fails with an error that
+   * identifies the executor.
+   */
   private CompletableFuture<ByteBuffer> call(String method, ByteBuffer bytes) {
     return client
         .call(RpcChannel.CONTROL, method, bytes)
@@ -193,8 +199,8 @@ final class RemoteQuery {
                 markSuspect();
                 throw executorLostError(known);
               }
-              // the executor answers but does not know the query: it was restarted or has dropped
-              // the query
+              // CANCELED means that the executor has no record of the query, because the executor
+              // was restarted or has dropped the query.
               throw known.code() == ErrorCode.CANCELED ? executorLostError(known) : known;
             });
   }

@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a query's result. Never blocks. One thread at a time. Read it in this way: {@code
- * while (!isFinished()) { batch = poll(); if (batch == null) wait for blocked(); }}
+ * The rows of a query's result. Never blocks. Not thread-safe. Read it in this way: {@code while
+ * (!isFinished()) { batch = poll(); if (batch == null) wait for blocked(); }}
  */
 public interface ResultStream extends AutoCloseable {
   /**

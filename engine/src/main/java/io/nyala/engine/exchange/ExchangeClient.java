@@ -70,8 +70,10 @@ public final class ExchangeClient implements AutoCloseable {
   private CompletableFuture<Void> changed = new CompletableFuture<>();
 
   /**
-   * @param memory an account of its own, which the client closes
-   * @param limitBytes bytes of pages that are received and not yet polled
+   * Creates a client for an exchange between tasks.
+   *
+   * @param memory a dedicated memory account, which this client closes
+   * @param limitBytes maximum size of the pages that have been received but not yet polled
    */
   public ExchangeClient(
       PageFetcher fetcher,
@@ -103,8 +105,8 @@ public final class ExchangeClient implements AutoCloseable {
 
   /**
    * Creates a client for the result of a query. The results of all queries share the same memory.
-   * When it is short, the client does not fetch ahead, and received pages wait for free memory. So
-   * a slow client cannot make another client's query fail.
+   * When that memory is nearly full, this client does not prefetch, and received pages wait for
+   * free memory. A user who reads results slowly therefore cannot make another user's query fail.
    */
   public static ExchangeClient ofResult(
       PageFetcher fetcher,
@@ -134,9 +136,9 @@ public final class ExchangeClient implements AutoCloseable {
   }
 
   /**
-   * Fetches from all producers without a fetch in flight. A task of this process may answer during
-   * the call, which requests another fetch. The running call then repeats its loop instead of being
-   * called recursively, so that the stack does not grow.
+   * Starts a fetch from each producer that has none in flight. A producer in this process may
+   * answer synchronously, and its callback calls this method again. The nested call only increments
+   * a counter and the outer call repeats its loop, so that the stack does not grow.
    */
   private void fetchMore() {
     if (pendingFetchRounds.getAndIncrement() > 0) {
@@ -211,8 +213,8 @@ public final class ExchangeClient implements AutoCloseable {
   }
 
   /**
-   * Stores received pages. Returns false if there is no memory for them; they are then offered
-   * again later.
+   * Stores received pages. Returns false if there is no memory for them yet, in which case a retry
+   * is scheduled.
    */
   private boolean tryStore(Producer producer, FetchedPages result) {
     long bytes = bytes(result);
@@ -251,7 +253,7 @@ public final class ExchangeClient implements AutoCloseable {
    * Converts the failure of a call to a task on another executor. Returns the task's own error if
    * it reported one, else an error that the executor is lost.
    *
-   * @param what the data that the task should have delivered
+   * @param what description of the missing data, for the error message
    */
   public static NyalaException toDeliveryError(
       ExchangeLocation from, String what, @Nullable Throwable error) {

@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The answer to a fetch: the pages from the requested token on. It may be empty.
+ * The answer to a fetch: the pages starting at the requested page number (token). The list may be
+ * empty.
  *
- * @param finished whether there are no further pages; the answer to a fetch contains no pages then
+ * @param finished whether the producer has no more pages; if true, {@code pages} is empty
  */
 public record FetchedPages(List<Page> pages, boolean finished) {
   static final FetchedPages NOTHING_YET = new FetchedPages(List.of(), false);

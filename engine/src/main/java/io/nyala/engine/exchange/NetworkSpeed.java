@@ -18,6 +18,8 @@ public final class NetworkSpeed {
   private int nextSampleIndex;
 
   /**
+   * Records the speed of one answer, unless the answer is too small to measure.
+   *
    * @param nanos time from the request to the answer
    */
   public synchronized void recordAnswer(int bytes, long nanos) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Holds the output pages of a task for each consumer until the consumer has acknowledged them. The
  * buffer is bounded: while it is full, {@link #whenNotFull} makes the task wait. A page for all
  * consumers is stored once. Consumers in other processes get several pages in one answer, because
- * each answer costs both sides more than a small page. Thread-safe; futures complete outside of the
- * lock.
+ * the fixed cost of an answer exceeds the cost of transferring a small page. Thread-safe; futures
+ * complete outside of the lock.
  */
 public final class OutputBuffer implements TaskOutput {
   /**
@@ -50,6 +50,7 @@ public final class OutputBuffer implements TaskOutput {
     /** Network speed that the consumer has measured, or 0 if it is not known yet. */
     private volatile long bytesPerSecond;
 
+    /** Token (sequence number) of the first page in {@link #pages}. */
     private long firstToken;
 
     /**
@@ -80,7 +81,9 @@ public final class OutputBuffer implements TaskOutput {
   private CompletableFuture<Void> notFull = CompletableFuture.completedFuture(null);
 
   /**
-   * @param memory an account of its own, which the buffer closes
+   * Creates an empty buffer with one partition per consumer.
+   *
+   * @param memory a dedicated memory account, which this buffer closes
    */
   public OutputBuffer(
       MemoryContext memory, long limitBytes, int partitionCount, PageCompression compression) {
@@ -238,7 +241,7 @@ public final class OutputBuffer implements TaskOutput {
       pages.add(held.page);
       bytes += held.page.bytes();
     }
-    // a repeated fetch of these pages is answered at once
+    // If the consumer repeats this fetch, the pages are delivered again without waiting.
     partition.deliverBeforeToken =
         Math.max(partition.deliverBeforeToken, partition.firstToken + pages.size());
     boolean finished = pages.isEmpty() && (noMorePages || partition.abandoned);

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 /** Fetches pages from producing tasks. Thread-safe. */
 public interface PageFetcher {
   /**
-   * Asks for the pages of a partition from the token on. The token is the number of pages that the
-   * consumer has received; the producer then drops the pages before it. A fetch can be repeated.
-   * The future completes when pages are available, with an empty answer after a timeout, or
-   * exceptionally with a NyalaException.
+   * Requests the pages of a partition, starting at the page with the given token. The token is the
+   * number of pages that the consumer has received; the producer then drops the pages before it. A
+   * fetch can be repeated. The future completes when pages are available, with an empty answer
+   * after a timeout, or exceptionally with a NyalaException.
    */
   CompletableFuture<FetchedPages> fetch(
       ExchangeLocation location, int partition, long token, long maxBytes);

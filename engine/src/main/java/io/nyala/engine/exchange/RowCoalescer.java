@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects rows for one or more receivers. If a receiver would get only a few rows of each batch,
- * they are held back until there are enough of them to send together. Held rows stay in their
- * original arrays. {@link #flush} sends everything that is held back. The rows for a receiver keep
- * their order. Not thread-safe.
+ * Combines small batches into larger ones, separately for each receiver. If a receiver would get
+ * only a few rows of each batch, they are held back until there are enough of them to send
+ * together. Held rows stay in their original arrays. {@link #flush} sends everything that is held
+ * back. The rows for a receiver keep their order. Not thread-safe.
  */
 public final class RowCoalescer {
   /**
@@ -35,15 +35,17 @@ public final class RowCoalescer {
   private final List<List<VectorBatch>> heldBatches = new ArrayList<>();
   private final int[] heldRows;
 
-  /** Per receiver, the bytes of a copy of its held rows. */
+  /** For each receiver, the estimated size in bytes of a copy of its buffered rows. */
   private final long[] copiedBytes;
 
-  /** Bytes of the batches that the held rows came in. Each batch counts once. */
+  /** Total size of the input batches that contain buffered rows. Each batch is counted once. */
   private long heldBytes;
 
   /**
-   * @param memory the operator's account, which nothing else may charge
-   * @param limitBytes bytes of held batches at which all rows are sent
+   * Creates an empty coalescer.
+   *
+   * @param memory the operator's memory account, for the exclusive use of this coalescer
+   * @param limitBytes size of the buffered batches at which all rows are sent
    */
   public RowCoalescer(
       MemoryContext memory, int receivers, int batchRows, long limitBytes, Receiver receiver) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * limit. Later pages go to disk. A page in memory is dropped when all readers have it.
  *
  * <pre>
- *   token   0 1 2 3 4 5 | 6 7 8 9       in memory from {@code firstMemoryToken}, then blocks of the file
- *               a   b       c           readers
+ *   token   0 1 2 3 4 5 | 6 7 8 9       left of the bar: in memory; right: blocks of the spill file
+ *               a   b       c           positions of the readers a, b and c
  * </pre>
  *
  * Thread-safe; futures complete outside of the lock.
@@ -61,8 +61,10 @@ public final class SharedPages implements TaskOutput {
   private @Nullable NyalaException failure;
 
   /**
-   * @param memory an account of its own, which this object closes
-   * @param limitBytes bytes of pages in memory
+   * Creates an empty output.
+   *
+   * @param memory a dedicated memory account, which this object closes
+   * @param limitBytes maximum size of the pages that are kept in memory
    * @param spill where further pages are written; null if all pages must stay in memory
    */
   public SharedPages(
@@ -285,7 +287,9 @@ public final class SharedPages implements TaskOutput {
             });
   }
 
-  /** Notes that a reader needs no more pages. After the last reader all pages are freed. */
+  /**
+   * Records that a reader needs no more pages. Frees all pages when the last reader has finished.
+   */
   private void finishReader(ReaderState reader) {
     reader.done = true;
     if (readers.stream().allMatch(other -> other.done)) {

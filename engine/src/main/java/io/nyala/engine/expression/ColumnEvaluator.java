@@ -3,7 +3,7 @@ package io.nyala.engine.expression;
 import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 
-/** Evaluates one expression over all rows of a batch. One thread at a time. */
+/** Evaluates one expression over all rows of a batch. Not thread-safe. */
 @FunctionalInterface
 public interface ColumnEvaluator {
   /**

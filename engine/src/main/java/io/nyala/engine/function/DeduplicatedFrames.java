@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the rows of a batch that have the same window frame, as all rows of a partition do without
- * ORDER BY. Each frame is sent to the worker once. A frame can be as long as its partition, so
- * sending it for every row could exhaust the executor's memory.
+ * ORDER BY. Each distinct frame is sent only once to the process that runs user-defined functions.
+ * A frame can be as long as its partition, so sending it for every row could exhaust the executor's
+ * memory.
  */
 final class DeduplicatedFrames {
   private final int[] distinctRows;
   private final int[] distinctIndexByRow;
 
   /**
+   * Creates the mapping between all rows and the distinct frames.
+   *
    * @param distinctRows one row position for each distinct frame
    * @param distinctIndexByRow for each row, the index in {@code distinctRows} of the row with the
    *     same frame
@@ -33,7 +36,10 @@ final class DeduplicatedFrames {
     this.distinctIndexByRow = distinctIndexByRow;
   }
 
-  /** Returns null if the call has no frames, or if every row has a frame of its own. */
+  /**
+   * Finds the distinct frames in a batch. Returns null if the call is not a window aggregate or if
+   * its frames are not dictionary-encoded, in which case every row is evaluated.
+   */
   static @Nullable DeduplicatedFrames of(UserFunctionCall call, VectorBatch batch) {
     if (call.kind() != UserFunctionKind.FRAME_AGGREGATE
         || !(call.arguments().get(0) instanceof ColumnReference column)
@@ -50,6 +56,7 @@ final class DeduplicatedFrames {
     for (int row = 0; row < valueOf.length; row++) {
       boolean wanted = condition == null || isTrue(condition, row);
       int next = known.size();
+      // The key is the frame's id with the row's condition in the lowest bit.
       Integer place = known.putIfAbsent(2L * frames.ids()[row] + (wanted ? 1 : 0), next);
       if (place == null) {
         sent[next] = row;

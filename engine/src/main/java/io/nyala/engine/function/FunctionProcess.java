@@ -30,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker process for user-defined functions, with the threads that write to it, read from it and
- * read its log. The replies to one evaluation arrive in the order of its requests. Thread-safe;
- * only {@link #start} blocks.
+ * A separate process that runs user-defined functions, together with the threads that send requests
+ * to it, read its replies and read its error output. An evaluation is one open call of a function,
+ * identified by a number. The replies for one evaluation arrive in the order of its requests.
+ * Thread-safe; only {@link #start} blocks.
  */
 final class FunctionProcess {
   private static final Logger LOG = LoggerFactory.getLogger(FunctionProcess.class);
@@ -127,7 +128,7 @@ final class FunctionProcess {
     return reply;
   }
 
-  /** Ends an evaluation. */
+  /** Tells the worker to close an evaluation and to free its state. There is no reply. */
   void close(int evaluation) {
     requests.add(WorkerMessage.of(Kind.CLOSE, evaluation, new WireWriter()));
   }
@@ -252,7 +253,10 @@ final class FunctionProcess {
         : "The worker process of a user-defined function ended with status " + status;
   }
 
-  /** Reads what functions print. The first lines explain why a worker does not start. */
+  /**
+   * Drains the standard error stream of the worker. Output from before the worker is ready is kept,
+   * because it explains a failed start. Later output is discarded.
+   */
   private void readErrorOutput() {
     byte[] buffer = new byte[4096];
     try (InputStream errors = process.getErrorStream()) {

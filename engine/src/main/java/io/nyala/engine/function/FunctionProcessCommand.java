@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * Builds the command line of a worker process. The worker runs as another operating system user,
- * with limited memory and files and an empty environment. It writes no core dumps, and no debugger
- * can attach to it.
+ * with limits on memory and open files and with an empty environment. It writes no core dumps, and
+ * no debugger can attach to it.
  */
 final class FunctionProcessCommand {
   /** Address space, in KiB, that the virtual machine needs beyond its heap. */
@@ -34,7 +34,10 @@ final class FunctionProcessCommand {
     return builder.start();
   }
 
-  /** Ends a process that runs as the other operating system user. */
+  /**
+   * Kills a worker that runs as another operating system user, by running {@code kill} as that
+   * user.
+   */
   void kill(long pid) throws IOException {
     if (!config.osCommand().isEmpty()) {
       List<String> words = new ArrayList<>(config.osCommand());
@@ -77,8 +80,8 @@ final class FunctionProcessCommand {
             "-Duser.timezone=UTC",
             // Hive's classes access fields of java.net.URI by reflection
             "--add-opens=java.base/java.net=ALL-UNNAMED",
-            // without this property Calcite, which is in the class path, looks for test data in
-            // files that functions may not read
+            // Without this property, Calcite (which is in the class path) searches for test data in
+            // files that the worker is not permitted to read.
             "-Dcalcite.test.dataset=none"));
     if (Runtime.version().feature() < FIRST_JAVA_WITHOUT_SECURITY_MANAGER) {
       words.add("-Djava.security.manager=allow");
@@ -88,7 +91,10 @@ final class FunctionProcessCommand {
     return words;
   }
 
-  /** Lists every jar by name, because the worker may only read files that its class path names. */
+  /**
+   * Returns the worker's class path. Lists each jar explicitly, because the worker is permitted to
+   * read only the files in its class path.
+   */
   private String classPath() throws IOException {
     Path directory = Path.of(config.library());
     if (!Files.isDirectory(directory)) {

@@ -12,10 +12,10 @@ import java.util.List;
  * @param osUser operating system user that runs the workers; empty for the server's own user, which
  *     {@code allowsServerUser} must permit
  * @param allowsServerUser whether workers may run as the server's own user
- * @param osCommand command, in words, that runs the worker as another user
- * @param library directory of jars, or a class path
+ * @param osCommand command and arguments that run the worker as another user
+ * @param library the directory that contains the worker's own jars, or a class path
  * @param memoryMegabytes heap of one worker
- * @param timeout for one batch of rows
+ * @param timeout time limit for one batch of rows
  * @param maxWorkers largest number of worker processes
  * @param idleTimeout time after which an unused worker ends
  */

@@ -87,7 +87,7 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     if (known != null) {
       return known;
     }
-    // types have no time zone
+    // The time zone does not affect the signature, so UTC is sent.
     Signature signature =
         CallWire.readSignature(
             sendAndWait(
@@ -156,7 +156,7 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     return body;
   }
 
-  /** Returns the failure of a call, with the function's name before the message of its class. */
+  /** Returns the failure of a call with the function's name prepended to its message. */
   static NyalaException withFunctionName(UserFunction function, Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -251,8 +251,8 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
   }
 
   /**
-   * Ends one use of a worker. After the last use the worker returns to the pool, or is ended if it
-   * still computes.
+   * Ends one use of a worker. After the last use the worker returns to the pool, or is killed if it
+   * still has unanswered requests.
    */
   void release(WorkerLease lease) {
     synchronized (lock) {
@@ -301,7 +301,7 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
   }
 
   /**
-   * Returns a reference to a jar that includes a digest of its present content. Blocks.
+   * Returns a reference to a jar that includes a digest of its current content. Blocks.
    *
    * @throws NyalaException USER_FUNCTION_FAILED if the jar cannot be read
    */
@@ -320,7 +320,7 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
   /**
    * Ends workers whose requests have timed out, and workers that have been idle for too long.
    *
-   * @param now as of {@link System#nanoTime}
+   * @param now the current value of {@link System#nanoTime}
    */
   void endExpiredWorkers(long now) {
     List<WorkerLease> busy;

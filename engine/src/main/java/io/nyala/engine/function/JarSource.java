@@ -7,7 +7,9 @@ import java.io.InputStream;
 @FunctionalInterface
 public interface JarSource {
   /**
-   * @param uri with scheme and authority
+   * Opens a jar for reading. The caller closes the stream.
+   *
+   * @param uri the location of the jar, including scheme and authority
    */
   InputStream open(String uri) throws IOException;
 }

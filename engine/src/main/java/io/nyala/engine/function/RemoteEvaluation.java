@@ -75,6 +75,8 @@ final class RemoteEvaluation implements Evaluation {
   }
 
   /**
+   * Sends the arguments of the selected rows to the worker, and returns a future of the results.
+   *
    * @param chosen positions of the rows to evaluate; null for all rows
    */
   private CompletableFuture<Vector> evaluate(VectorBatch batch, int @Nullable [] chosen, int rows) {

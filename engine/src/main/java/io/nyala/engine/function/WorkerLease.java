@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The use of a worker by one query. {@link FunctionProcesses} counts the evaluations that share it,
- * under its lock.
+ * The assignment of a worker process to one query. The lease counts the query's open function calls
+ * (evaluations) that use the worker. The count is guarded by the lock of {@link FunctionProcesses}.
  */
 final class WorkerLease {
   private static final AtomicInteger LAST_EVALUATION_ID = new AtomicInteger();
@@ -50,7 +50,7 @@ final class WorkerLease {
 
   /**
    * Sends a request after all earlier ones, even if the worker is still starting. Each request is
-   * chained to the one before it, because actions that depend on the same future would run in
+   * chained to the one before it, because CompletableFuture runs several callbacks on one future in
    * reverse order.
    */
   synchronized CompletableFuture<ByteBuffer> request(Kind kind, int evaluation, WireWriter body) {

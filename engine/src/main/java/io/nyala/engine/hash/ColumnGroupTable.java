@@ -107,7 +107,7 @@ final class ColumnGroupTable implements GroupTable {
 
   /**
    * Compares the pending rows with their candidates. Rows that differ stay in {@code pending}.
-   * Returns their number.
+   * Returns the number of these rows.
    */
   private int compareWithCandidates(
       DecodedColumn[] keys,
@@ -174,8 +174,8 @@ final class ColumnGroupTable implements GroupTable {
   }
 
   /**
-   * Takes into account that small dictionaries allow no more new groups than combinations of their
-   * entries.
+   * Returns an upper bound for the growth. If all keys are dictionary-encoded, the number of new
+   * groups is bounded by the number of combinations of dictionary entries.
    */
   @Override
   public long growthBytes(DecodedColumn[] keys, int count) {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * Finds the groups of rows whose keys are all entries of small dictionaries. The group of each
- * combination of entries is looked up once and remembered while the dictionaries stay the same. Not
+ * combination of entries is looked up once and cached until the dictionaries change. Not
  * thread-safe.
  */
 final class DictionaryGroups {
@@ -81,7 +81,7 @@ final class DictionaryGroups {
     }
   }
 
-  /** Returns whether the groups of these dictionaries' entries are remembered. */
+  /** Returns whether the cached groups belong to the dictionaries of these keys. */
   boolean hasCachedGroups(DecodedColumn[] keys) {
     if (dictionaries.length != keys.length) {
       return false;

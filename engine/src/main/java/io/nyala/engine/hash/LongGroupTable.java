@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** A hash table for a single key of kind LONG. It uses open addressing with linear probing. */
 final class LongGroupTable implements GroupTable {
   private static final int INITIAL_SLOTS = 1 << 10;
+
+  /** 2⁶⁴ divided by the golden ratio. The top bits of a key times this number select the slot. */
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   /** Number of slots that fit into the processor's cache. */

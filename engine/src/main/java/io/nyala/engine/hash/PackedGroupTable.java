@@ -13,9 +13,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table for numbers and short texts that fit into one long together ({@link PackedKeys}). If
- * a new value does not fit into its bits, all groups are packed again with more bits. If 64 bits
- * are not enough, all groups move permanently to a {@link ColumnGroupTable}.
+ * A hash table for numbers and short strings that fit into one long together. That long is called
+ * the row's code (see {@link PackedKeys}). If a new value does not fit into its bits, all groups
+ * are packed again with more bits. If 64 bits are not enough, all groups move permanently to a
+ * {@link ColumnGroupTable}.
  */
 final class PackedGroupTable implements GroupTable {
   private static final int GROUPS_PER_STEP = 4096;
@@ -42,7 +43,9 @@ final class PackedGroupTable implements GroupTable {
   private record PrecomputedCodes(DecodedColumn[] keys, PackedKeys packing, long[] codes) {}
 
   /**
-   * @param types {@link PackedKeys#arePackable types that can be packed}
+   * Creates an empty table.
+   *
+   * @param types the key types, for which {@link PackedKeys#arePackable} must be true
    */
   PackedGroupTable(List<DataType> types) {
     this.types = types;
@@ -115,7 +118,8 @@ final class PackedGroupTable implements GroupTable {
     for (int from = 0; present != null && from < packedTable.size(); from += GROUPS_PER_STEP) {
       int rows = Math.min(GROUPS_PER_STEP, packedTable.size() - from);
       long[] again = requireNonNull(wider.pack(present.unpack(codesOfGroups(from, rows)), rows));
-      moved.assign(asKeyColumns(again), rows, new int[rows]); // keeps the group numbers
+      // inserting in order preserves the group numbers
+      moved.assign(asKeyColumns(again), rows, new int[rows]);
     }
     packing = wider;
     packedTable = moved;
@@ -211,7 +215,8 @@ final class PackedGroupTable implements GroupTable {
       precomputedCodes = new PrecomputedCodes(keys, present, packed);
       return packedTable.growthBytes(keys, combinations > 0 ? combinations : count);
     }
-    // all groups may have to move, in the worst case to a ColumnGroupTable
+    // The rows do not fit the current packing. Assume the worst case, in which all groups move to a
+    // ColumnGroupTable.
     return new ColumnGroupTable(types).growthBytes(keys, count)
         + packedTable.bytes()
         + packedTable.size() * (GROUP_BYTES + KEY_BYTES * types.size());

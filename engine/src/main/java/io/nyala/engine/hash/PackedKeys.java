@@ -11,12 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs several keys into one long. Each key gets as many bits as the range of its values needs,
- * plus a few spare bits. In the bits of a key, 0 stands for NULL and 1 for the smallest value.
- * Immutable.
+ * Packs several keys into one long, called the code of the row. Each key gets as many bits as the
+ * range of its values needs, plus a few spare bits. In the bits of a key, 0 stands for NULL and 1
+ * for the smallest value. Immutable.
  */
 final class PackedKeys {
-  /** Number of additional bits per key, if enough bits are left. */
+  /**
+   * Number of additional bits that each key gets if the long has room, so that later values outside
+   * the current range still fit.
+   */
   private static final int SPARE_BITS = 3;
 
   private static final int MAX_BITS = 62;
@@ -42,6 +45,7 @@ final class PackedKeys {
       long outside = 0;
       for (int i = 0; i < count; i++) {
         long offset = values[i] - minValue;
+        // The sign bit is set if the offset is negative or greater than the range.
         outside |= offset | (range - offset);
         codes[i] |= (offset + 1) << shift;
       }
@@ -133,8 +137,8 @@ final class PackedKeys {
     for (int k = 0; k < keys; k++) {
       int width = Math.min(MAX_BITS, bits[k] + Math.min(SPARE_BITS, free / keys));
       long range = Math.max(0, bounds.maxValues[k] - bounds.minValues[k]);
-      // leaves spare values on both sides; an overflow of the smallest value cancels out when
-      // offsets are computed
+      // Centers the known values in the range that the bits can hold. If the minimum overflows, the
+      // overflow cancels out when offsets are computed.
       long room = (1L << width) - 2 - range;
       long least = bounds.minValues[k] > bounds.maxValues[k] ? 0 : bounds.minValues[k] - room / 2;
       places[k] = new KeyBits(least, width, shift);
@@ -151,12 +155,12 @@ final class PackedKeys {
   }
 
   /**
-   * Converts the keys to numbers. The number of a text consists of a 1 followed by the text's
-   * bytes.
+   * Converts the keys to numbers. The number of a string consists of a 1 bit followed by the
+   * string's bytes.
    *
-   * @param anyLength whether a text of more than seven bytes becomes 0, a number that no shorter
-   *     text has
-   * @return null if there is such a text and {@code anyLength} is false
+   * @param anyLength if true, a string of more than seven bytes is converted to 0, which differs
+   *     from the number of every shorter string
+   * @return null if a string has more than seven bytes and {@code anyLength} is false
    */
   static DecodedColumn @Nullable [] toNumbers(DecodedColumn[] keys, int count, boolean anyLength) {
     DecodedColumn[] numbers = keys.clone();
@@ -205,7 +209,7 @@ final class PackedKeys {
   /**
    * Returns the codes of the rows, and marks the rows whose values do not fit.
    *
-   * @param missing receives a negative number for each of these rows
+   * @param missing receives a negative number for each row whose values do not fit
    */
   long[] packAndMarkMisfits(DecodedColumn[] numbers, int count, long[] missing) {
     long[] codes = new long[count];
@@ -222,7 +226,7 @@ final class PackedKeys {
         .toArray(DecodedColumn[]::new);
   }
 
-  /** Converts numbers back to the texts from which {@link #toNumbers} made them. */
+  /** Converts numbers that {@link #toNumbers} produced back to strings. */
   static Vector toStrings(LongVector numbers) {
     int count = numbers.size();
     int[] starts = new int[count];

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A memory account in a tree of accounts. A reservation succeeds only if this account and every
  * account above it stay within their limits. If a reservation fails, the error names the first
  * account whose limit would be exceeded. Closing an account releases everything that it still
- * holds. After that, releases do nothing and reservations fail. So all bytes are released exactly
- * once, whichever thread comes last. Thread-safe.
+ * holds. After that, releases do nothing and reservations fail. All bytes are therefore released
+ * exactly once, even if a release races with the close. Thread-safe.
  */
 public final class MemoryPool implements MemoryContext {
   private static final double LOW_MEMORY_THRESHOLD = 0.7;
@@ -46,7 +46,8 @@ public final class MemoryPool implements MemoryContext {
   /**
    * Creates the root account of the process.
    *
-   * @param remedy one sentence for the error message that says what to do when the limit is reached
+   * @param remedy one sentence for the error message that tells the user what to do when the limit
+   *     is reached
    */
   public static MemoryPool root(String name, long limit, String remedy) {
     return new MemoryPool(name, null, limit, remedy);
@@ -119,8 +120,8 @@ public final class MemoryPool implements MemoryContext {
       if (closed) {
         throw closedError();
       }
-      // checks all accounts first, so that a request that fails does not block others even for a
-      // moment
+      // Check all accounts before changing any. Otherwise a failing request would briefly occupy
+      // memory and could make a concurrent request fail.
       for (MemoryPool pool = this; pool != null; pool = pool.parent) {
         if (bytes > pool.limitBytes - pool.reserved.get()) {
           return pool;
@@ -289,9 +290,9 @@ public final class MemoryPool implements MemoryContext {
   }
 
   /**
-   * Returns the bytes that an operator with spilled rows may always try to reserve for processing a
-   * part of them. It may try to reserve more only while memory is not short. The result is a 64th
-   * of the limit, but at least 64 KiB and at most 4 MiB.
+   * Returns the working memory, in bytes, that an operator may try to reserve for processing
+   * spilled rows even while {@link #isNearLimit} is true. The result is 1/64 of the effective
+   * limit, but at least 64 KiB and at most 4 MiB.
    */
   public long workingBytes() {
     return Math.max(1 << 16, Math.min(4 << 20, effectiveLimit() >> 6));

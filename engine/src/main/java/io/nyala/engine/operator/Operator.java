@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * between calls; an operator that works for a long time within one call must check for it as well.
  */
 public interface Operator extends AutoCloseable {
-  /** What {@link #blocked} returns if the operator can continue. */
+  /** The completed future that {@link #blocked} returns if the operator can continue. */
   CompletableFuture<Void> NOT_BLOCKED = CompletableFuture.completedFuture(null);
 
   /**
@@ -36,9 +36,9 @@ public interface Operator extends AutoCloseable {
   void addInput(VectorBatch batch);
 
   /**
-   * Passes on rows that the last operator of a pipeline holds back to combine them into larger
-   * batches. The driver calls it whenever it stops working, so that no rows are held back while it
-   * waits.
+   * Sends any rows that the last operator of a pipeline has buffered in order to form larger
+   * batches. The driver calls this method whenever it pauses, so that no rows stay buffered while
+   * the driver waits.
    */
   default void flush() {}
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memory the operator's own account; the driver closes it after the operator
  * @param spill where rows are written when memory is short; null if the operator must not spill
- * @param batchRows rows of a full batch
- * @param taskAttempt names the task and the driver; unique within the query
+ * @param batchRows number of rows in a full batch
+ * @param taskAttempt identifies the task and the driver; unique within the query
  */
 public record OperatorContext(
     QueryConstants constants,
@@ -27,8 +27,8 @@ public record OperatorContext(
     @Nullable SpillArea spill,
     int batchRows) {
   /**
-   * Returns the number of rows for the next batch, which is smaller for wide rows. The width is
-   * estimated from rows that take {@code bytes} bytes together.
+   * Returns the number of rows for the next batch, which is smaller for wide rows. The row width is
+   * estimated as {@code bytes / rows}.
    */
   public int batchRows(long bytes, int rows) {
     return memory.batchRows(batchRows, bytes, rows);
@@ -36,7 +36,7 @@ public record OperatorContext(
 
   /**
    * Returns the rows for the next batch: the rows {@code order[from…end-1]} of a store or, if these
-   * are wide, only the first of them.
+   * are wide, as many of the leading ones as fit into a batch.
    */
   public int[] nextRows(RowStore rows, int[] order, int from, int end) {
     int most = Math.min(end - from, batchRows(rows.bytes(), rows.size()));

@@ -5,7 +5,10 @@ package io.nyala.engine.operator;
  * share. Called by one thread.
  */
 public interface OperatorFactory {
-  /** Returns the id of the plan node under which the profile counts the operator. */
+  /**
+   * Returns the id of the plan node under which the query profile reports the operator's
+   * statistics.
+   */
   int planNodeId();
 
   /**

@@ -28,15 +28,17 @@ public abstract class SpillingOperator implements Operator {
   private boolean closed;
 
   /**
-   * @param memory account that is charged with the collected rows
+   * Creates an operator that has no rows yet.
+   *
+   * @param memory the account that is charged for the collected rows
    */
   protected SpillingOperator(MemoryContext memory) {
     this.memory = memory;
   }
 
   /**
-   * Returns whether the operator collects input. This class handles writes and the end of the
-   * input.
+   * Returns whether the subclass is in a phase in which it accepts input. The subclass need not
+   * check for a running write or for the end of the input, because this class does.
    */
   protected abstract boolean isCollecting();
 
@@ -56,7 +58,10 @@ public abstract class SpillingOperator implements Operator {
    */
   protected abstract void onInputEnded();
 
-  /** See {@link #getOutput}. */
+  /**
+   * Returns the next batch, or null if none is ready. {@link #getOutput} calls this method unless
+   * the operator is closed or is writing to disk.
+   */
   protected abstract @Nullable VectorBatch output();
 
   /** Releases all resources, see {@link #close}. Called once. */
@@ -78,7 +83,8 @@ public abstract class SpillingOperator implements Operator {
   }
 
   /**
-   * Starts a write. The operator must not change the memory that is being written until {@link
+   * Registers a write to disk that the subclass has started, and blocks the operator until the
+   * write ends. The operator must not change the memory that is being written until {@link
    * #onWriteFinished} is called.
    */
   protected final CompletableFuture<Void> beginWrite(CompletableFuture<Void> started) {

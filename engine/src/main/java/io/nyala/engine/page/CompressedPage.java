@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A page of {@link PageCodec}, compressed with LZ4. It consists of a first byte that no
- * uncompressed page has, the uncompressed length, and the compressed block.
+ * A page of {@link PageCodec}, compressed with LZ4. It consists of a marker byte that no
+ * uncompressed page starts with, the uncompressed length, and the compressed block.
  */
 public final class CompressedPage {
   private static final byte LZ4_MARKER = 'L';
@@ -20,7 +20,10 @@ public final class CompressedPage {
 
   private CompressedPage() {}
 
-  /** Compresses a page. Returns the page itself if compression does not make it smaller. */
+  /**
+   * Compresses a page. Returns the page itself if compression saves less than an eighth of its
+   * size.
+   */
   public static byte[] of(byte[] page) {
     Lz4Compressor compressor = new Lz4Compressor();
     byte[] block = new byte[HEADER_BYTES + compressor.maxCompressedLength(page.length)];

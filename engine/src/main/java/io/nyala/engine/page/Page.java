@@ -4,8 +4,8 @@ import io.nyala.engine.column.BatchConcatenation;
 import io.nyala.spi.vector.VectorBatch;
 
 /**
- * Rows on their way to another task. They are a plain batch if that task runs in this process, and
- * encoded bytes otherwise.
+ * A batch of rows that is sent to another task. The page holds the batch itself if that task runs
+ * in this process, and encoded bytes otherwise.
  */
 @SuppressWarnings("ArrayRecordComponent") // carries bytes; never compared for equality
 public sealed interface Page {

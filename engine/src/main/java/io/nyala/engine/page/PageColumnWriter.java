@@ -93,6 +93,7 @@ final class PageColumnWriter {
       return values;
     }
     long[] selected = new long[count];
+    // A NULL repeats the previous value, so that NULLs do not widen the range of the numbers.
     long last = 0;
     for (int i = 0; i < count; i++) {
       if (nulls == null || !nulls[i]) {
@@ -150,8 +151,8 @@ final class PageColumnWriter {
   }
 
   /**
-   * Writes a flag that tells whether there are NULLs. If so, one bit per position follows. Returns
-   * the NULL flags by position, or null if there are none.
+   * Writes a flag that indicates whether there are NULLs. If so, one bit per position follows.
+   * Returns the NULL flags by position, or null if there are none.
    */
   private static boolean @Nullable [] writeNulls(WireWriter out, DecodedColumn column, int count) {
     boolean[] nulls = null;

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  * driver.
  */
 public final class Driver implements AutoCloseable {
-  /** Name of the fault point that is passed for every batch that moves. */
+  /** Name of the fault injection point that each batch triggers when it moves between operators. */
   public static final String BATCH_FAULT = "task.batch";
 
   /** Shortest time that a driver works before it yields to other queries. */
@@ -65,9 +65,10 @@ public final class Driver implements AutoCloseable {
   /**
    * Works for about the given time.
    *
-   * @param shouldYield whether another query should run first; asked only after the driver has
+   * @param shouldYield whether another query should run first; called only after the driver has
    *     worked for a minimum time
-   * @return complete if the driver can continue or is finished, else the future that it waits for
+   * @return a completed future if the driver can continue or is finished, otherwise the future that
+   *     the driver waits for
    * @throws io.nyala.spi.error.NyalaException the failure of an operator, or the reason for the
    *     cancellation
    */

@@ -52,7 +52,10 @@ public final class DriverOperator {
     operator.addInput(batch);
   }
 
-  /** Lets the operator free memory if that is due. Returns true if it has started to do so. */
+  /**
+   * Makes the operator free memory if {@link MemoryRevocation#isDue} requires it. Returns true if
+   * the operator has started to free memory.
+   */
   boolean revokeIfDue(MemoryRevocation revocation) {
     if (closed || isBlocked()) {
       return false;
@@ -63,7 +66,7 @@ public final class DriverOperator {
     }
     batchesSinceRevocation = 0;
     revocations++;
-    var unused = operator.startRevoke(); // the operator is blocked in the meantime
+    var unused = operator.startRevoke(); // blocked() reports when the operator has finished
     return true;
   }
 

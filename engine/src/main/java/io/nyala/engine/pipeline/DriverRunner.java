@@ -28,6 +28,8 @@ public final class DriverRunner {
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
   /**
+   * Creates a runner that starts at the first {@link #wake}.
+   *
    * @param onDone called once, on a worker thread, after the driver was closed; receives the
    *     failure or null
    */
@@ -65,7 +67,9 @@ public final class DriverRunner {
         }
         case QUEUED -> {
           if (driver.isCancelled()) {
-            submit(); // queues the driver a second time, ahead of its waiting entry
+            // Queue the driver again with priority. Its earlier queue entry does nothing when it
+            // runs.
+            submit();
           }
           return;
         }

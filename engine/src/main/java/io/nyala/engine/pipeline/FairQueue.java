@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>So short queries overtake long ones, but a stream of short queries does not starve the long
- * ones. A pool or level without waiting drivers does not accumulate a claim to more time later. Not
+ * ones. A pool or level without waiting drivers does not accumulate credit while it is idle. Not
  * thread-safe.
  */
 final class FairQueue {
@@ -31,7 +31,7 @@ final class FairQueue {
 
   private static final int LEVELS = LEVEL_END_NANOS.length + 1;
 
-  /** Number of pools at which idle pools are removed. */
+  /** Number of pools in the map at which idle pools are removed from it. */
   private static final int POOL_CLEANUP_THRESHOLD = 64;
 
   private record Entry(long usedNanos, long sequence, Runnable work) implements Comparable<Entry> {
@@ -55,6 +55,10 @@ final class FairQueue {
       this.weight = weight;
     }
 
+    /**
+     * Counts a new entry. A holder that was idle catches up to the virtual time {@code now}, so
+     * that it gets no credit for its idle time.
+     */
     void addWaitingEntry(double now) {
       if (waitingCount++ == 0) {
         weightedTime = Math.max(weightedTime, now);
@@ -167,7 +171,7 @@ final class FairQueue {
     return pools.size();
   }
 
-  /** Returns whether a driver of a short query waits. */
+  /** Returns whether a driver of a short query, which is a query on level 0, is waiting. */
   boolean hasShortQuery() {
     return nextPoolWithShortQuery() != null;
   }

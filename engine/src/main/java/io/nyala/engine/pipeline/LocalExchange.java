@@ -33,7 +33,9 @@ public final class LocalExchange implements AutoCloseable {
   private CompletableFuture<Void> changed = new CompletableFuture<>();
 
   /**
-   * @param memory an account of its own, which the exchange closes
+   * Creates an empty exchange.
+   *
+   * @param memory a dedicated memory account, which the exchange closes
    * @param partitioned whether each source has a queue of its own, which the sinks choose
    */
   public LocalExchange(

@@ -22,6 +22,8 @@ public final class LocalExchangeSink implements Operator {
   private boolean finished;
 
   /**
+   * Creates the sink of one driver.
+   *
    * @param limit maximum bytes of input batches to buffer while small outputs are coalesced
    */
   public LocalExchangeSink(

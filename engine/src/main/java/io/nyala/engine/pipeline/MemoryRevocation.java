@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Decides when the operators of a query must free memory. This happens before the limit of the
  * query or the process is reached, so that operators that cannot spill still find memory. Each
- * driver asks on its own thread. A driver that cannot free any memory wakes the others, which may
- * hold more. Thread-safe.
+ * driver calls this class on its own thread. A driver that cannot free any memory wakes the others,
+ * which may hold more. Thread-safe.
  */
 public final class MemoryRevocation {
   private static final long MIN_REVOCABLE_BYTES = 1 << 16;
@@ -20,6 +20,8 @@ public final class MemoryRevocation {
       new AtomicLong(System.nanoTime() - MIN_WAKE_INTERVAL_NANOS);
 
   /**
+   * Creates the policy of one query.
+   *
    * @param memory the query's account
    * @param forced for tests: free memory early and often, whatever the limits are
    * @param wakeAll wakes all drivers of the query
@@ -33,9 +35,9 @@ public final class MemoryRevocation {
   /**
    * Returns whether an operator should free memory.
    *
-   * @param bytes number of bytes that it could free
+   * @param bytes number of bytes that the operator could free
    * @param batches number of batches that it has received since it last freed memory
-   * @param times number of times that it has freed memory
+   * @param times number of times that the operator has freed memory
    */
   boolean isDue(long bytes, long batches, int times) {
     if (forced) {

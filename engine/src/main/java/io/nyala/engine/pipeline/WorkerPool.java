@@ -24,8 +24,8 @@ public final class WorkerPool implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
 
   /**
-   * Time after which a thread counts as occupied by a single call. Ordinary slices of work check
-   * the clock earlier.
+   * Time after which a thread is considered blocked in a single long call. Ordinary time slices end
+   * earlier.
    */
   private static final long BLOCKED_WORKER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -43,13 +43,15 @@ public final class WorkerPool implements AutoCloseable {
   private final ExecutorService reliefThreads;
   private final Runnable onFatalError;
 
-  /** Per thread, the time at which it started its present work, or 0 while it is idle. */
+  /** Per thread, the time at which it started its current work, or 0 while it is idle. */
   private final AtomicLongArray busySince;
 
   private volatile boolean shortWorkIsWaiting;
   private volatile boolean closed;
 
   /**
+   * Creates the pool and starts its threads.
+   *
    * @param onFatalError called when the virtual machine reports an error such as OutOfMemoryError;
    *     it ends the process in production
    */
@@ -161,7 +163,10 @@ public final class WorkerPool implements AutoCloseable {
     }
   }
 
-  /** Lets additional threads run short queries while worker threads are occupied. */
+  /**
+   * The loop of the watchdog thread. Starts a relief thread for waiting short work whenever a
+   * worker thread is blocked in a long call.
+   */
   private void watch() {
     while (!closed) {
       lock.lock();
@@ -227,7 +232,7 @@ public final class WorkerPool implements AutoCloseable {
   public void close() {
     lock.lock();
     try {
-      closed = true; // no additional threads start from here on
+      closed = true; // the watchdog starts no relief threads after this
     } finally {
       lock.unlock();
     }

@@ -11,10 +11,11 @@ import java.util.Map;
  *
  * @param host the host that the task's executor declares
  * @param rack rack of this host
- * @param lenders tasks on other executors that have much to read, by plan node id of the scan
+ * @param lenders tasks on other executors that have many splits, keyed by the plan node id of the
+ *     scan
  */
 public record SplitSharing(String host, String rack, Map<Integer, List<ExchangeLocation>> lenders) {
-  /** Each task only reads its own splits. */
+  /** No sharing: the task reads only its own splits. */
   public static final SplitSharing NONE = new SplitSharing("", "", Map.of());
 
   public SplitSharing {

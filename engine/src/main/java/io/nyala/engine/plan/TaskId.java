@@ -7,7 +7,7 @@ import io.nyala.spi.wire.WireWriter;
  * The identity of a task.
  *
  * @param index index of the task among the tasks of its fragment
- * @param attempt epoch of the query attempt; only the output of the current attempt counts
+ * @param attempt number of the query attempt, from 0; the output of earlier attempts is discarded
  */
 public record TaskId(String queryId, int fragment, int index, int attempt) {
   public void write(WireWriter out) {

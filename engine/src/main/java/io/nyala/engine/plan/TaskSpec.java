@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * Everything that an executor needs to run a task.
  *
- * @param splits by plan node id of the scan
+ * @param splits the task's splits, keyed by the plan node id of the scan
  * @param producers tasks whose output this task reads, by fragment id
  * @param outputPartitions number of consumers
  * @param bucketConsumers the consumer of each bucket, for output by bucket; if empty, buckets are

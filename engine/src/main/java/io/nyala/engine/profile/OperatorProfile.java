@@ -7,18 +7,19 @@ import java.util.Arrays;
  *
  * @param values one value per {@link Counter}, in the order of the constants
  */
-@SuppressWarnings({"ArrayRecordComponent", "EnumOrdinal"}) // an array by Counter, equality below
+// the array is indexed by Counter.ordinal(); equals and hashCode compare its content
+@SuppressWarnings({"ArrayRecordComponent", "EnumOrdinal"})
 public record OperatorProfile(int planNodeId, String name, long[] values) {
   public long get(Counter counter) {
     return values[counter.ordinal()];
   }
 
   /**
-   * Returns the profile without counters that reveal how rows are distributed, because these
-   * counters also leak information about hidden rows.
+   * Returns a redacted copy without the counters that reveal how rows are distributed, because
+   * these counters leak information about rows that a policy hides.
    *
-   * @param counted whether the number of output rows may be kept, because it does not reveal such
-   *     information
+   * @param counted whether the number of output rows is kept; true only if it reveals nothing about
+   *     hidden rows
    */
   OperatorProfile withoutDistributionCounters(boolean counted) {
     long[] kept = values.clone();

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * The counters of one running operator of a task. The drivers of the task share them and update
  * them once per batch. Thread-safe.
  */
-@SuppressWarnings("EnumOrdinal") // counters are an array by Counter
+@SuppressWarnings("EnumOrdinal") // the array is indexed by Counter.ordinal()
 public final class OperatorStatistics {
   private static final int COUNTER_COUNT = Counter.values().length;
 

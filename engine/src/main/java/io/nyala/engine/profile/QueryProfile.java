@@ -45,9 +45,9 @@ public record QueryProfile(
   }
 
   /**
-   * Returns a redacted profile for a reader who may not see some plan nodes. It omits the operators
-   * of these nodes, tasks that have no other operators, and counters of other operators that reveal
-   * something about the hidden rows.
+   * Returns a redacted profile for a user who is not permitted to see some plan nodes. It omits the
+   * operators of these nodes, tasks that have no other operators, and counters of other operators
+   * that reveal something about the hidden rows.
    *
    * @param planNodes ids of the nodes to omit
    * @param uncounted ids of nodes that are kept without their row counts

@@ -38,7 +38,9 @@ final class BucketHashes {
   }
 
   /**
-   * @param hash evaluator of the bucket hash of a batch's only column
+   * Computes the bucket hashes of a column's non-NULL values.
+   *
+   * @param hash evaluates Hive's bucket hash for a batch with a single column
    */
   static BucketHashes of(
       RowStore rows, int column, ColumnEvaluator hash, CancellationToken cancellation) {

@@ -20,6 +20,8 @@ final class CombinedKeys {
   private final List<TaskKeys> parts = new ArrayList<>();
 
   /**
+   * Creates a collector that waits for the keys of all tasks.
+   *
    * @param taskCount number of tasks of the join's fragment
    */
   CombinedKeys(DataType type, int taskCount, MemoryContext memory) {
@@ -33,7 +35,7 @@ final class CombinedKeys {
   }
 
   /**
-   * Adds the keys of one task. Only the first part of each task is used.
+   * Adds the keys of one task. Repeated calls for the same task are ignored.
    *
    * @param part null if the task cannot provide its keys
    */
@@ -53,8 +55,8 @@ final class CombinedKeys {
   }
 
   /**
-   * Returns whether there is enough memory. Returns false if the query was released in the
-   * meantime, because keys can arrive after that.
+   * Reserves memory. Returns false if there is not enough, or if the query has already been
+   * released; keys can still arrive after the release.
    */
   private boolean tryReserve(long bytes) {
     try {

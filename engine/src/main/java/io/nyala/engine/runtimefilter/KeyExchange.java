@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   Join, task 2 ─┴─ keys ─→ executor 2: all keys → scans of the probe side
  * </pre>
  *
- * A lost message does no harm: scans wait for a short time and then read without the filter. Filled
- * while the tasks are planned, thread-safe afterwards.
+ * A lost message does no harm: scans wait for a short time and then read without the filter. One
+ * thread registers the filters while the tasks are planned. The class is thread-safe afterwards.
  */
 public final class KeyExchange {
   /** For queries that run on a single executor. */
@@ -92,9 +92,11 @@ public final class KeyExchange {
   private final Map<Key, CombinedKeys> requestedFilters = new HashMap<>();
 
   /**
+   * Creates the key exchange of one query on this executor.
+   *
    * @param otherExecutors number of other executors
    * @param memory account for filters and the keys that they are made from; closed by its owner
-   * @param workers run the work of combining keys
+   * @param workers the threads that combine received keys
    * @param sendToOthers sends a message to all other executors, where {@link #receive} reads it
    */
   public KeyExchange(

@@ -32,8 +32,11 @@ public final class KeyFilters implements AutoCloseable {
   private final Function<DataType, ColumnEvaluator> bucketHash;
 
   /**
-   * @param slots the slots, by column of the build rows
-   * @param contributions contributions to filters that cover all tasks of the join, also by column
+   * Creates the filter source of one join.
+   *
+   * @param slots receive the filters for scans of this task, keyed by the column of the build rows
+   * @param contributions contributions to filters that cover all tasks of the join, also keyed by
+   *     column
    * @param memory account for the filters; closed by its owner
    * @param bucketHash returns the evaluator of Hive's bucket hash for a batch with a single column
    *     of the given type

@@ -14,11 +14,11 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of values that a join key has in all build rows. If the values are numbers in a small
- * range, the set is a bitmap of this range. Otherwise it is a Bloom filter that represents each
- * value in a single 64-bit word (Putze, Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom
- * Filters, 2007). Values that are not numbers are represented by their hashes. NULL is never in the
- * set. Immutable.
+ * The set of values of one join key over all build rows. Scans use it to skip probe rows that
+ * cannot match. If the values are numbers in a small range, the set is a bitmap of this range.
+ * Otherwise it is a Bloom filter that represents each value in a single 64-bit word (Putze,
+ * Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). Values that are not
+ * numbers are represented by their hashes. NULL is never in the set. Immutable.
  */
 public final class RuntimeFilter {
   /** Largest size of a filter in bits: 4 MiB. */
@@ -87,7 +87,8 @@ public final class RuntimeFilter {
    * Creates the filter for the first {@code rows} rows of a column.
    *
    * @param kind physical kind of the column, which is not nested
-   * @param room reserves the given number of bytes before they are allocated
+   * @param room reserves the given number of bytes before they are allocated, and returns whether
+   *     it succeeded
    * @return null if there is not enough memory
    */
   static @Nullable RuntimeFilter of(
@@ -161,9 +162,9 @@ public final class RuntimeFilter {
   }
 
   /**
-   * Combines several parts into a filter of all their values. If a part has too many values, the
-   * filter only contains the range of all values. Returns null if there is no range either, because
-   * the values are hashes.
+   * Combines the keys of several tasks into one filter. If a task had too many values to list, the
+   * filter checks only the range of all values. In that case the result is null for non-numeric
+   * keys, whose hashes have no useful range.
    *
    * @param room reserves the given number of bytes before they are allocated; if it fails, the
    *     result is null
@@ -179,7 +180,7 @@ public final class RuntimeFilter {
       complete &= part.values() != null;
     }
     if (!complete) {
-      // every word has all bits set
+      // A Bloom filter with all bits set accepts every value, so only the range check applies.
       return numbers
           ? new RuntimeFilter(
               true, false, min, max, new long[] {-1, -1}, 63, BoundedNumberSet.NONE, null)
@@ -216,7 +217,10 @@ public final class RuntimeFilter {
     }
   }
 
-  /** Returns three bits of a word. They do not depend on the bits that choose the word. */
+  /**
+   * Returns a mask with up to three bits set, chosen by the hash. The hash bits used here differ
+   * from those that select the word.
+   */
   private static long bloomBits(long hash) {
     return 1L << (hash >>> 24) | 1L << (hash >>> 30) | 1L << (hash >>> 36);
   }
@@ -306,10 +310,11 @@ public final class RuntimeFilter {
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       long offset = values[ids == null ? row : ids[row]] - least;
-      // a difference that overflows is negative or too large, too
+      // If the subtraction overflows, the offset also fails this check.
       if (offset >= 0 && offset <= range) {
         rows[kept] = row;
-        kept += (int) (bits[(int) (offset >>> 6)] >>> offset) & 1; // avoids a branch
+        // adds the bit instead of branching on it
+        kept += (int) (bits[(int) (offset >>> 6)] >>> offset) & 1;
       }
     }
     return kept;

@@ -39,12 +39,12 @@ import java.util.Set;
  *   Scan(part), filtered                   Scan(part), filtered
  * </pre>
  *
- * <p>The plan follows a key from the join down to the scans. It can pass a node if removing input
- * rows without a matching key only removes output rows without a matching key. These are column
- * references, group keys, both inputs of inner joins, the preserved input of other joins, and
- * exchanges.
+ * <p>The plan follows a key from the join down to the scans. The search passes through a node if
+ * filtering the node's input by the key is equivalent to filtering its output. That holds for
+ * column references, group keys, both inputs of inner joins, the preserved input of other joins,
+ * and exchanges.
  *
- * <p>A filter may only cross an exchange if it contains the keys of all build rows. This is so if
+ * <p>A filter may only cross an exchange if it contains the keys of all build rows. That is true if
  * the join's fragment has a single task, if every task receives all build rows, or if the tasks
  * exchange their keys through the {@link KeyExchange}.
  *
@@ -76,6 +76,8 @@ public final class RuntimeFilterPlan {
   }
 
   /**
+   * Finds the runtime filters of a query attempt.
+   *
    * @param tasks all tasks of one query attempt on this executor
    * @param broadcast fragments that send all their rows to each task of their consumer. Their tasks
    *     may all be on other executors, but every executor must make the same decisions.
@@ -154,8 +156,8 @@ public final class RuntimeFilterPlan {
   /**
    * The origin of a filter.
    *
-   * @param fromOtherFragment whether the join is in another fragment than the node that the search
-   *     has reached
+   * @param fromOtherFragment whether the join is in a different fragment from the node that the
+   *     search has reached
    * @param coversAllTasks whether the filter contains the keys of all tasks of the join
    */
   private record Origin(
@@ -169,6 +171,8 @@ public final class RuntimeFilterPlan {
     private boolean needsKeyExchange;
 
     /**
+     * Creates the search for one join key.
+     *
      * @param taskHasAllBuildRows whether each task of the join's fragment has all build rows
      * @param searchesOtherFragments whether to search other fragments; only one task of a fragment
      *     does so
@@ -180,8 +184,8 @@ public final class RuntimeFilterPlan {
     }
 
     /**
-     * Follows the key through a node. Returns true if a scan will use the filter that this task
-     * creates on its own.
+     * Follows the key through a node. Returns true if some scan will use the filter built from this
+     * task's keys alone, without a key exchange.
      */
     boolean follow(TaskSpec task, PlanNode node, int column, Origin from) {
       if (node instanceof TableScan scan) {
@@ -262,11 +266,11 @@ public final class RuntimeFilterPlan {
           continue;
         }
         List<TaskSpec> producers = tasksByFragment.getOrDefault(fragment, List.of());
-        // the scans may be on other executors
+        // No producer runs on this executor, but scans on other executors may need the keys.
         needsKeyExchange |= producers.isEmpty() && !taskHasAllBuildRows && exchange.isEnabled();
         for (TaskSpec producer : producers) {
-          // other fragments read the output of a shared fragment, too, so it must not be filtered
-          // for one of them
+          // Several fragments read the output of a shared fragment, so a filter for one reader must
+          // not apply to it.
           if (producer.fragment().output().kind() != OutputRouting.Kind.SHARED) {
             found |= followIntoProducer(producer, column, from);
           }
@@ -284,7 +288,8 @@ public final class RuntimeFilterPlan {
         RuntimeFilterSlot all =
             exchange.requestFilter(key, from.slot().type(), producer.outputPartitions());
         boolean here = follow(producer, root, column, new Origin(all, true, true));
-        needsKeyExchange |= here; // not inlined: the call itself may set the field
+        // Keep this separate from the call above, because follow() may itself set needsKeyExchange.
+        needsKeyExchange |= here;
       }
       return false;
     }

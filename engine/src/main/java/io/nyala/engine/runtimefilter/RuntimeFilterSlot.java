@@ -22,6 +22,8 @@ public final class RuntimeFilterSlot {
   private volatile boolean bucketHashesRequested;
 
   /**
+   * Creates a slot without a filter.
+   *
    * @param type type of the join key on the build side
    */
   RuntimeFilterSlot(DataType type) {

@@ -21,7 +21,7 @@ public final class RuntimeRowFilter {
   /** Share of passing rows above which a filter is no longer used. */
   private static final double MAX_PASS_RATE = 0.85;
 
-  /** A filter for a column of the scan, which may not be known yet. */
+  /** A filter for a column of the scan, which the join may not have published yet. */
   public record Target(int column, RuntimeFilterSlot slot, boolean fromOtherFragment) {}
 
   private static final class ActiveFilter {

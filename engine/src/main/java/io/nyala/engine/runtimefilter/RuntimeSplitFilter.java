@@ -21,7 +21,10 @@ public final class RuntimeSplitFilter {
   /** Keeps all splits. */
   public static final RuntimeSplitFilter NONE = new RuntimeSplitFilter(List.of());
 
-  /** A filter that may not be known yet, and the property of a split that it is compared with. */
+  /**
+   * A runtime filter, which the join may not have published yet, and the property of a split that
+   * the filter is compared with.
+   */
   public sealed interface Target {
     RuntimeFilterSlot slot();
 

@@ -85,7 +85,8 @@ record TaskKeys(boolean valuesAreKeys, long min, long max, long @Nullable [] val
   }
 
   /**
-   * Returns the bytes per value on the wire. Values that are close to each other take half as much.
+   * Returns the bytes per value on the wire: 4 if the range of the values fits into 32 bits,
+   * otherwise 8.
    */
   private int bytesPerValue() {
     long range = max - min;

@@ -39,8 +39,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
   /**
    * Assigns the tasks of a plan to executors.
    *
-   * @param splits by plan node id of the scan
-   * @param attempt epoch of the query attempt
+   * @param splits the splits of each scan, keyed by the scan's plan node id
+   * @param attempt number of the query attempt, from 0
    * @throws NyalaException NO_EXECUTORS if the list of executors is empty
    */
   public static QuerySchedule of(
@@ -63,7 +63,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
 
     /**
      * Smallest size of a task's waiting splits, in bytes, for which other tasks may take over
-     * splits. A task reads less data before another task could ask for a split.
+     * splits. With less data, the task finishes before another task could request a split.
      */
     private static final long MIN_LENDABLE_BYTES = 1 << 20;
 
@@ -121,8 +121,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     }
 
     /**
-     * Records that a fragment reads the output of another one. Throws an error if that is not
-     * possible.
+     * Records that a fragment reads the output of another one. Throws if the plan is invalid, for
+     * example if an unshared output has two consumers.
      */
     private void registerConsumer(int from, int consumer, Map<Integer, Integer> consumers) {
       int producers = executorsOf(from).size();
@@ -257,7 +257,10 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     }
 
     /**
-     * @param only the one executor that receives all splits; if empty, the splits are distributed
+     * Assigns the splits of a fragment's scans to executors.
+     *
+     * @param only contains the index of the single executor that receives all splits, or is empty
+     *     to distribute the splits over all executors
      */
     private void placeSplits(PlanFragment fragment, List<Integer> only) {
       for (TableScan scan : scans(fragment.root())) {
@@ -312,8 +315,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     }
 
     /**
-     * Chooses the tasks from which this task may take over splits: the tasks that follow it and
-     * have enough data to read after their first split.
+     * Chooses the tasks from which this task may take over splits: the next tasks in cyclic order
+     * that have enough data to read after their first split.
      */
     private SplitSharing planSplitSharing(PlanFragment fragment, int index) {
       List<Integer> where = executorsOf(fragment.id());

@@ -149,6 +149,8 @@ public final class SplitAssigner {
     private final long maxLoad;
 
     /**
+     * Computes the load limits from the total cost.
+     *
      * @param costs the costs of all items to assign
      */
     Loads(long[] costs) {

@@ -12,9 +12,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the consumers of rows by the hash of their key. If a key is frequent, its rows go to
- * several consumers in turn, once these have received the key's build rows. The drivers of a task
- * share this object, and each has its own {@link Sampler}. Thread-safe.
+ * Chooses the consumers of rows by the hash of their key. The rows of a frequent (skewed) join key
+ * go to several consumers in turn, after those consumers have received the key's build rows. The
+ * drivers of a task share this object, and each has its own {@link Sampler}. Thread-safe.
  */
 public final class FrequentKeys {
   /** Largest number of keys that one task spreads. */
@@ -49,8 +49,11 @@ public final class FrequentKeys {
   private int refusals;
 
   /**
-   * @param requestSpreading requests to spread a key, given its hash; completes with the consumers
-   *     that can process its rows. None or one means that the rows stay with their usual consumer.
+   * Creates an object without frequent keys.
+   *
+   * @param requestSpreading requests that the key with the given hash be spread, and completes with
+   *     the consumers that can process its rows. With fewer than two consumers, the rows stay with
+   *     the consumer that their hash selects.
    */
   FrequentKeys(int consumerCount, LongFunction<CompletableFuture<List<Integer>>> requestSpreading) {
     this.consumerCount = consumerCount;
@@ -58,8 +61,9 @@ public final class FrequentKeys {
   }
 
   /**
-   * Records that a key was frequent. It is requested at its first, second, fourth, eighth …
-   * occurrence, because a later request may succeed.
+   * Records that a key was frequent in a sample, and requests that it be spread. A refused request
+   * is repeated with exponential backoff: at the second, fourth, eighth and further occurrences of
+   * the key.
    */
   private void recordFrequentKey(long hash) {
     synchronized (this) {
@@ -88,7 +92,8 @@ public final class FrequentKeys {
 
   /** The recent samples of one driver. Not thread-safe. */
   public final class Sampler {
-    // Boyer-Moore majority vote per slot: the candidate hash, and its surplus of votes
+    // A Boyer-Moore majority vote in each slot: the hash of the leading candidate, and its lead in
+    // votes.
     private final long[] hashes = new long[SLOTS];
     private final int[] votes = new int[SLOTS];
     private int rows;
@@ -99,7 +104,7 @@ public final class FrequentKeys {
     public int[] chooseConsumers(long[] rowHashes, int count) {
       sample(rowHashes, count);
       int[] numbers = RowPartitions.partitionNumbers(rowHashes, count, consumerCount);
-      int next = rotationOffset++; // with each batch, every key moves on to its next task
+      int next = rotationOffset++; // each batch sends a spread key to the next of its tasks
       for (SpreadKey key : spreadKeys) {
         int task = key.tasks().get(Math.floorMod(next++, key.tasks().size()));
         long hash = key.hash();

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  *   build rows of k: in task 1                   build rows of k: in all tasks
  * </pre>
  *
- * <p>A producer that finds a frequent key asks all executors. The executor with the key's build
+ * <p>A producer that finds a frequent key notifies all executors. The executor with the key's build
  * rows copies them to the others, and answers which tasks have them. From then on the probe rows go
  * to these tasks in turn. If there are too many build rows to copy, or if an executor does not
  * answer, the key's rows stay with their usual task.
  *
- * <p>Filled while the tasks of a query are planned, thread-safe afterwards.
+ * <p>One thread registers the joins while the tasks are planned. Thread-safe afterwards.
  */
 public final class SkewedKeys {
   private record JoinId(int fragment, int join) {}
@@ -55,9 +55,11 @@ public final class SkewedKeys {
   private final Map<Key, CompletableFuture<List<Integer>>> replications = new ConcurrentHashMap<>();
 
   /**
+   * Creates the skew handling of one query on this executor.
+   *
    * @param tasks the query's tasks on this executor
    * @param broadcastFragments fragments that send all their rows to each task of their consumer
-   * @param workers run the search for build rows
+   * @param workers the threads that search for build rows
    * @param callOtherExecutors sends a message to all other executors, where {@link #receive} reads
    *     it
    */
@@ -102,7 +104,10 @@ public final class SkewedKeys {
   }
 
   /**
-   * @param rows the key's build rows to copy; null to ask for them
+   * Sends a message about a key to all other executors, and returns their answers.
+   *
+   * @param rows the key's encoded build rows, or null to request that the owning task replicate
+   *     them
    */
   private List<CompletableFuture<List<Integer>>> sendToOtherExecutors(
       Key key, int owner, byte @Nullable [] rows) {
@@ -194,7 +199,7 @@ public final class SkewedKeys {
         .whenComplete(
             (tasks, error) -> {
               if (!side.build().isReady()) {
-                replications.remove(key); // may be asked again later
+                replications.remove(key); // allows a retry when the build side is complete
               }
             });
   }

@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A join whose probe rows can be joined in any of its tasks. This requires that no operator above
- * it in its fragment relies on equal keys being in the same task.
+ * A join in which any task can process any probe row, provided that the task has the matching build
+ * rows. This requires that no operator above it in its fragment relies on equal keys being in the
+ * same task.
  *
  * @param fragment the fragment of the join
  * @param join its plan node id

@@ -22,6 +22,8 @@ public final class PartitionBuffer {
   private IntPages partitions = new IntPages();
 
   /**
+   * Creates an empty buffer.
+   *
    * @param memoryLimit the query's memory limit; a small limit makes the buffer smaller
    */
   public PartitionBuffer(List<DataType> types, long memoryLimit) {
@@ -67,8 +69,10 @@ public final class PartitionBuffer {
   }
 
   /**
-   * Writes the rows to files. The caller then calls {@link #clear}. Blocks, so call it only in work
-   * for {@link SpillArea#submit}.
+   * Writes the rows to files. The caller then calls {@link #clear}. Blocks, so call it only on a
+   * spill thread (see {@link SpillArea#submit}).
+   *
+   * @param flag computes an additional flag column for each row; null for no such column
    */
   public void writeTo(PartitionFiles files, @Nullable IntPredicate flag) {
     int[] numbers = new int[Math.min(rows.size(), PartitionFiles.ROWS_PER_WRITE)];

@@ -28,6 +28,8 @@ public final class PartitionFiles implements AutoCloseable {
   private final CancellationToken cancellation;
 
   /**
+   * Creates {@code count} empty partitions.
+   *
    * @param statistics counts the written bytes
    */
   public PartitionFiles(
@@ -58,12 +60,12 @@ public final class PartitionFiles implements AutoCloseable {
   }
 
   /**
-   * Writes rows of a store, grouped by partition. Blocks, so call it only in work for {@link
-   * SpillArea#submit}.
+   * Writes rows of a store, grouped by partition. Blocks, so call it only on a spill thread (see
+   * {@link SpillArea#submit}).
    *
    * @param from the first row
-   * @param partitions partitions of the {@code count} rows from there on; {@link #NONE} for rows
-   *     that are not written
+   * @param partitions the partition numbers of the {@code count} rows starting at {@code from};
+   *     {@link #NONE} for rows that are not written
    * @param flag returns a flag for a row of the store, which is written as an additional LONG
    *     column, 1 or 0; null for no such column
    */

@@ -2,7 +2,7 @@ package io.nyala.engine.spill;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Tracks a spill write that an operator waits for. One thread at a time. */
+/** Tracks a spill write that an operator waits for. Not thread-safe. */
 public final class PendingWrite {
   private static final CompletableFuture<Void> ENDED = CompletableFuture.completedFuture(null);
 

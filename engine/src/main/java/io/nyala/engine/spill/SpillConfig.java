@@ -35,7 +35,10 @@ public record SpillConfig(List<Path> directories, long quotaBytes, int threads) 
           "threads",
           "Number of threads that compress, encrypt, write and read spilled rows.");
 
-  /** All configuration keys, for the check for unknown keys and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORIES, QUOTA, THREADS);
 
   public SpillConfig {
@@ -43,7 +46,9 @@ public record SpillConfig(List<Path> directories, long quotaBytes, int threads) 
   }
 
   /**
-   * @param workDirectory work directory of the process
+   * Reads the spill settings.
+   *
+   * @param workDirectory work directory of the process, which contains the default spill directory
    */
   public static SpillConfig from(SiteConfiguration configuration, Path workDirectory) {
     String text = configuration.get(DIRECTORIES).trim();

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Encoding, compression and encryption happen on the spill threads. These threads take the
  * batches from an iterator. The owner of the batches' memory must not change it, and must keep it
- * charged, until the write has ended.
+ * reserved, until the write has ended.
  *
  * <p>Thread-safe.
  */
@@ -92,7 +92,7 @@ public final class SpillFile implements AutoCloseable {
         });
   }
 
-  /** Appends a batch. Blocks, so call it only in work for {@link SpillArea#submit}. */
+  /** Appends a batch. Blocks, so call it only on a spill thread (see {@link SpillArea#submit}). */
   public void append(VectorBatch batch) {
     Lz4Compressor compressor = new Lz4Compressor();
     byte[] page = PageCodec.encode(batch);
@@ -110,7 +110,9 @@ public final class SpillFile implements AutoCloseable {
         FileChannel target = open();
         space.reserve(4L + sealed.length);
         long at = length;
-        length += block.remaining(); // also on failure: close() releases this space
+        // Updated before the write, so that close() releases the reserved space even if the write
+        // fails.
+        length += block.remaining();
         while (block.hasRemaining()) {
           at += target.write(block, at);
         }
@@ -189,8 +191,8 @@ public final class SpillFile implements AutoCloseable {
   }
 
   /**
-   * Returns all batches, starting with the first one. Blocks, so call it only in work for {@link
-   * SpillArea#submit}.
+   * Returns all batches, starting with the first one. Blocks, so call it only on a spill thread
+   * (see {@link SpillArea#submit}).
    */
   public Iterator<VectorBatch> batches() {
     return new Iterator<>() {

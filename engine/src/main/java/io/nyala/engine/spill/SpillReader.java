@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of a file one after the other, and reads one batch ahead. Never blocks. One
- * thread at a time. Use it in this way: {@code while (!isFinished()) { batch = poll(); if (batch ==
+ * Reads the batches of a file one after the other, and reads one batch ahead. Never blocks. Not
+ * thread-safe. Use it in this way: {@code while (!isFinished()) { batch = poll(); if (batch ==
  * null) wait for changed(); }}
  */
 public final class SpillReader {

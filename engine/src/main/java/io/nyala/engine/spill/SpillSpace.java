@@ -106,6 +106,8 @@ public final class SpillSpace implements AutoCloseable {
   }
 
   /**
+   * Reserves disk space.
+   *
    * @throws NyalaException SPILL_LIMIT if the quota is exceeded
    */
   void reserve(long bytes) {

@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * Divides the memory for exchange buffers among the exchanges of a query on an executor. All
  * buffers together get at most a quarter of the query's limit, and each gets at most its configured
- * size. So buffered rows leave enough memory for the operators. Buffers cannot spill; producers
- * wait while a buffer is full.
+ * size. Buffered rows therefore leave enough memory for the operators. Buffers cannot spill;
+ * producers wait while a buffer is full.
  */
 final class ExchangeBudget {
   private static final long MIN_BUFFER_BYTES = 64 << 10;
@@ -18,7 +18,9 @@ final class ExchangeBudget {
   private ExchangeBudget() {}
 
   /**
-   * @param most the configured sizes
+   * Returns the buffer sizes for one query.
+   *
+   * @param most the configured sizes, which are upper bounds
    * @param limit number of bytes that the query may reserve on this executor
    */
   static Buffers fitToLimit(Buffers most, long limit, List<TaskSpec> tasks) {

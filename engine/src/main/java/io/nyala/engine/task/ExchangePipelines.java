@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Plans the exchanges of a task: with other tasks, and between the task's own pipelines. */
 final class ExchangePipelines {
   /**
-   * Each driver may buffer one part in this many of an exchange buffer's size, to coalesce small
+   * Each driver may buffer the size of an exchange buffer divided by this number, to coalesce small
    * outputs into larger pages.
    */
   private static final int COALESCING_BUFFER_DIVISOR = 8;

@@ -19,7 +19,10 @@ final class LocalPages implements PageFetcher {
   private final Duration fetchTimeout;
 
   /**
-   * @param tasks tasks of the attempt on this executor; complete before the first fetch
+   * Creates a fetcher for one query attempt.
+   *
+   * @param tasks tasks of the attempt on this executor; the map must be complete before the first
+   *     fetch
    * @param fetchTimeout how long a fetch waits for pages
    */
   LocalPages(Map<TaskId, Task> tasks, PageFetcher remote, Duration fetchTimeout) {

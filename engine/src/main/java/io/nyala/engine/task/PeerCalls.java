@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface PeerCalls {
   /**
+   * Sends a request to an executor and returns the future answer.
+   *
    * @param request may be shared with other calls, so it must not be changed
    */
   CompletableFuture<ByteBuffer> call(RpcAddress executor, String method, ByteBuffer request);

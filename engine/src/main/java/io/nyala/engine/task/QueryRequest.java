@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * A request that describes all tasks of a query on one executor.
  *
- * @param epoch attempt that the tasks belong to; tasks of different attempts are isolated from each
- *     other
+ * @param epoch number of the query attempt that the tasks belong to; tasks of different attempts
+ *     are isolated from each other
  * @param memoryLimit bytes that the query may reserve on the executor; 0 for the executor's own
  *     limit
  * @param batchRows rows per batch; 0 for the executor's own setting

@@ -213,6 +213,8 @@ final class QueryTasks {
   }
 
   /**
+   * Returns the task with the given id.
+   *
    * @throws NyalaException PROTOCOL_ERROR if the task does not exist on this executor
    */
   Task task(TaskId id) {
@@ -233,7 +235,10 @@ final class QueryTasks {
     toComplete.complete(null);
   }
 
-  /** Returns the status as soon as it differs from the known version, or after a timeout. */
+  /**
+   * Returns the status as soon as its version differs from {@code knownVersion}, or after a
+   * timeout.
+   */
   CompletableFuture<QueryStatus> status(long knownVersion, Duration wait) {
     lastContactNanos = System.nanoTime();
     CompletableFuture<Void> next;

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class Task {
   private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
-  /** Name of the fault point that is passed when a task starts. */
+  /** Name of the fault injection point that the start of a task triggers. */
   public static final String START_FAULT = "task.start";
 
   private final TaskScope scope;
@@ -166,7 +166,8 @@ public final class Task {
     NyalaException reason = scope.cancellation().reason().orElseThrow();
     scope.output().fail(reason);
     if (state.compareAndSet(TaskState.CREATED, TaskState.RUNNING)) {
-      // the drivers run only to notice the cancellation and to close their operators
+      // The task never started. Its drivers now run once, only to notice the cancellation and to
+      // close their operators.
       failure = reason;
     }
     runners.forEach(DriverRunner::wake);

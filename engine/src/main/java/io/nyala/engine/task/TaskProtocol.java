@@ -34,43 +34,51 @@ import java.util.function.Function;
  * started by one call. For a small query this call also returns the result and releases the query.
  */
 public final class TaskProtocol {
-  /** Request: {@link QueryRequest}. */
+  /** Creates the tasks of a query without starting them. Request: {@link QueryRequest}. */
   public static final String CREATE = "query.create";
 
   /**
-   * Request: largest size of the result pages in the answer, then {@link QueryRequest}, whose last
-   * task produces the result. Answer: {@link RunResponse}.
+   * Creates and starts a query on a single executor. Request: largest size of the result pages in
+   * the answer, then {@link QueryRequest}, whose last task produces the result. Answer: {@link
+   * RunResponse}.
    */
   public static final String RUN = "query.run";
 
   /** Checks that an executor is alive. Request and answer are empty. */
   public static final String PING = "executor.ping";
 
-  /** Request: query and epoch. */
+  /** Starts the tasks of a query. Request: query id and epoch (the number of the attempt). */
   public static final String START = "query.start";
 
-  /** Request: query and epoch, known version. Answer: {@link QueryStatus}. */
+  /**
+   * Waits for a change of a query's status. Request: query id, epoch and the last status version
+   * that the caller has seen. Answer: {@link QueryStatus}.
+   */
   public static final String STATUS = "query.status";
 
-  /** Request: query and epoch, reason. */
+  /** Cancels a query. Request: query id, epoch and reason. */
   public static final String CANCEL = "query.cancel";
 
   /**
-   * Request: query and epoch. Answer: the last {@link QueryStatus}, after everything has been
-   * released.
+   * Releases the resources of a query. Request: query id and epoch. Answer: the last {@link
+   * QueryStatus}, after everything has been released.
    */
   public static final String RELEASE = "query.release";
 
   /**
-   * Request: task id, partition, token, largest number of bytes, {@link NetworkSpeed}. Answer:
-   * {@link FetchedPages}, and whether they were available without waiting.
+   * Fetches output pages of a task. Request: task id, partition, number of the first page (token),
+   * maximum bytes and the measured {@link NetworkSpeed}. Answer: {@link FetchedPages}, and whether
+   * they were available without waiting.
    */
   public static final String FETCH = "exchange.fetch";
 
-  /** Request: task id, partition. */
+  /** Tells a task that a consumer needs no more pages. Request: task id and partition. */
   public static final String ABANDON = "exchange.abandon";
 
-  /** Request: query and epoch, then join keys in the format of {@link KeyExchange}. */
+  /**
+   * Sends join keys for runtime filters. Request: query id, epoch and the keys in the format of
+   * {@link KeyExchange}.
+   */
   public static final String KEYS = "join.keys";
 
   /**
@@ -105,7 +113,8 @@ public final class TaskProtocol {
    * @param clients returns the shared client of an executor
    */
   public static PageFetcher fetcher(Function<RpcAddress, RpcClient> clients) {
-    Map<RpcAddress, NetworkSpeed> speeds = new ConcurrentHashMap<>(); // small, and few per process
+    // Entries are never removed. There is only one small entry per executor.
+    Map<RpcAddress, NetworkSpeed> speeds = new ConcurrentHashMap<>();
     return new PageFetcher() {
       @Override
       public CompletableFuture<FetchedPages> fetch(

@@ -21,7 +21,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that the pipelines of one task share. Filled during planning, read-only afterwards.
+ * The objects that the pipelines of one task share. The scope is modified only during planning, and
+ * is read-only afterwards.
  */
 final class TaskScope {
   private final TaskSpec spec;

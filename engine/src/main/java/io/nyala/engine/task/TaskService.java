@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles the calls of {@link TaskProtocol} on an executor. Only coordinators may create, start and
  * cancel queries. Other executors may make the calls that tasks need among each other, such as
- * fetching pages. Queries whose coordinator no longer calls are dropped. Thread-safe.
+ * fetching pages. A query is released if its coordinator has been silent for the orphan timeout.
+ * Thread-safe.
  */
 public final class TaskService implements RpcHandler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskService.class);
@@ -54,8 +55,11 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   private final ScheduledExecutorService watchdog;
 
   /**
+   * Creates the service and starts its watchdog for orphaned queries.
+   *
    * @param coordinators principals that may run queries
-   * @param fetchers additional principals that may fetch pages
+   * @param fetchers additional principals that may make the calls between executors, such as
+   *     fetching pages
    */
   public TaskService(EngineServices services, Set<String> coordinators, Set<String> fetchers) {
     this.services = services;
@@ -131,8 +135,8 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   }
 
   /**
-   * Logs the start of a query. It is not called for the many queries that end at once, which the
-   * coordinator logs.
+   * Logs the start of a query. Queries that finish within the RUN call are not logged here, because
+   * they are frequent and the coordinator logs them.
    */
   private static void logBegin(QueryTasks query) {
     LOG.info("Query {} runs with {} tasks", query.key(), query.taskCount());

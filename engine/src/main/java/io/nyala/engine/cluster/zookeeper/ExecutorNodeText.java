@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The content of an executor's ZooKeeper node: {@code key=value} lines, which can be read with
- * ZooKeeper's own shell. Unknown keys are ignored.
+ * Formats and parses the content of an executor's ZooKeeper node. The content consists of {@code
+ * key=value} lines, which can be read with ZooKeeper's own shell. Unknown keys are ignored.
  */
 final class ExecutorNodeText {
   private ExecutorNodeText() {}

@@ -22,6 +22,8 @@ public final class ExecutorRegistration implements AutoCloseable {
   }
 
   /**
+   * Creates the executor's ephemeral node and waits until it exists.
+   *
    * @throws NyalaException STORAGE_ERROR if the node does not appear within {@code wait}
    */
   public static ExecutorRegistration register(

@@ -22,6 +22,9 @@ public final class PublishedServer implements AutoCloseable {
   }
 
   /**
+   * Creates the server's ephemeral node with {@code text} as its content, and waits until it
+   * exists.
+   *
    * @param namespace path of the node whose children are the servers; it is created if it is
    *     missing
    * @param name name of the server's node, to which ZooKeeper appends a number

@@ -20,9 +20,12 @@ public final class SharedEntries {
   private final String path;
 
   /**
-   * @param directory for example {@code tokens}
-   * @throws NyalaException STORAGE_ERROR, also if the node of the coordinators belongs to other
-   *     processes
+   * Opens the store and restricts its parent node to coordinators.
+   *
+   * @param directory name of the ZooKeeper node that contains the entries, for example {@code
+   *     tokens}
+   * @throws NyalaException STORAGE_ERROR if ZooKeeper refuses a request, for example because other
+   *     principals own the parent node
    */
   public SharedEntries(ZooKeeperConnection connection, String directory) {
     this.curator = connection.curator();
@@ -52,7 +55,7 @@ public final class SharedEntries {
         ErrorCode.STORAGE_ERROR, "A request to ZooKeeper failed. Try again later.", cause);
   }
 
-  /** Writes an entry and replaces an existing one. */
+  /** Writes an entry, replacing any existing entry of that name. */
   public void put(String name, String text) {
     byte[] data = text.getBytes(StandardCharsets.UTF_8);
     call(
@@ -83,12 +86,15 @@ public final class SharedEntries {
         });
   }
 
-  /** Returns the first part of each name. */
+  /** Returns the top-level names: the part before the first slash of each entry's name. */
   public List<String> names() {
     return children(path);
   }
 
-  /** Returns the next part of each name that begins with the given name and a slash. */
+  /**
+   * Returns the names directly below {@code name}. For an entry {@code a/b/c}, {@code names("a")}
+   * contains {@code b}.
+   */
   public List<String> names(String name) {
     return children(nodePath(name));
   }

@@ -14,10 +14,10 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /**
- * Access control lists of the ZooKeeper nodes:
+ * Provides the access control lists of the ZooKeeper nodes:
  *
  * <ul>
- *   <li>Every process of the cluster can read and change a node.
+ *   <li>By default, every process of the cluster can read and change a node.
  *   <li>Only coordinators can read and change nodes below {@link #COORDINATORS}, so that a
  *       compromised executor cannot change data that coordinators rely on.
  *   <li>Everybody can read the nodes in which clients find servers; only coordinators can write
@@ -25,7 +25,7 @@ import org.apache.zookeeper.data.Id;
  * </ul>
  */
 final class ZooKeeperAccessControl implements ACLProvider {
-  /** First path element of the names that are reserved for coordinators. */
+  /** Name of the node, directly below the cluster's root, that is reserved for coordinators. */
   static final String COORDINATORS = "coordinators";
 
   private final ZooKeeperConfig config;
@@ -39,10 +39,10 @@ final class ZooKeeperAccessControl implements ACLProvider {
   }
 
   /**
-   * Learns how the ZooKeeper servers shorten principals. With {@code
-   * kerberos.removeHostFromPrincipal} and {@code kerberos.removeRealmFromPrincipal}, the servers
-   * drop parts of a principal. In that case no client would match an access control list that
-   * contains the full principals.
+   * Detects how the ZooKeeper servers shorten principals, and shortens the principals in access
+   * control lists accordingly. With {@code kerberos.removeHostFromPrincipal} and {@code
+   * kerberos.removeRealmFromPrincipal}, the servers drop parts of a principal. In that case no
+   * client would match an access control list that contains the full principals.
    *
    * @param principal principal of this process
    * @param id the identity that the servers report for this process
@@ -68,7 +68,10 @@ final class ZooKeeperAccessControl implements ACLProvider {
     return realm ? name : name.replaceFirst("@.*", "");
   }
 
-  /** Returns a mutable list, because ZooKeeper does not accept immutable ones. */
+  /**
+   * Returns ACL entries that grant all permissions to the principals. The list is mutable, because
+   * ZooKeeper does not accept immutable lists.
+   */
   private List<ACL> fullAccessFor(List<String> principals) {
     List<ACL> acls = new ArrayList<>();
     for (String id : principals.stream().map(principalToId).distinct().toList()) {
@@ -78,8 +81,8 @@ final class ZooKeeperAccessControl implements ACLProvider {
   }
 
   /**
-   * Returns entries for coordinators only. Fails if the servers' shortened principals do not
-   * distinguish coordinators from executors.
+   * Returns ACL entries that grant access to coordinators only. Fails if the servers' shortened
+   * principals do not distinguish coordinators from executors.
    */
   private List<ACL> coordinatorOnlyAcl() {
     Set<String> known = new HashSet<>(config.coordinators().stream().map(principalToId).toList());

@@ -55,7 +55,10 @@ public record ZooKeeperConfig(
               + " commas. They may run queries on executors and change delegation tokens. Empty for"
               + " the first principal in nyala.internal.allowed.principals.");
 
-  /** All configuration keys, for the check for unknown keys and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS =
       List.of(QUORUM, ROOT, SERVER_PRINCIPAL, SESSION_TIMEOUT, ALLOWED_PRINCIPALS, COORDINATORS);
 

@@ -102,7 +102,7 @@ public final class ZooKeeperConnection implements AutoCloseable {
     return curator;
   }
 
-  /** Returns the path of a node of the cluster. */
+  /** Returns the full path of the named node below the cluster's root. */
   String path(String name) {
     return root + "/" + name;
   }

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The executors that are registered in ZooKeeper, kept up to date by ZooKeeper watches. A
- * registration names the principal that its executor authenticates as. Registrations with a
- * principal outside of the cluster are ignored, whoever wrote them. Thread-safe.
+ * registration contains the principal that its executor authenticates as. Registrations with a
+ * principal outside of the cluster are always ignored. Thread-safe.
  */
 public final class ZooKeeperMembership implements ClusterMembership, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperMembership.class);
@@ -32,6 +32,8 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
   private volatile List<ExecutorNode> executors = List.of();
 
   /**
+   * Starts watching the registrations of the executors.
+   *
    * @param principals full principals of the cluster's coordinators and executors
    */
   public ZooKeeperMembership(ZooKeeperConnection connection, Collection<String> principals) {

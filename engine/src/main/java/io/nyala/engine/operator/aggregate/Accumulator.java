@@ -45,8 +45,10 @@ public interface Accumulator {
   }
 
   /**
-   * Returns an upper bound for the bytes that a batch with this many rows, all of them in new
-   * groups, takes.
+   * Returns an upper bound for the additional heap bytes that adding {@code count} rows takes,
+   * assuming that each row starts a new group.
+   *
+   * @param groups the current number of groups
    */
   long growthBytes(DecodedColumn[] arguments, int groups, int count);
 

@@ -14,7 +14,9 @@ public final class Accumulators {
   private Accumulators() {}
 
   /**
-   * @throws NyalaException NOT_SUPPORTED for a function that the engine does not compute
+   * Creates an accumulator without groups for the call.
+   *
+   * @throws NyalaException NOT_SUPPORTED for a function that the engine does not implement
    */
   public static Accumulator create(AggregateCall call) {
     if (call.function().equals("count")) {

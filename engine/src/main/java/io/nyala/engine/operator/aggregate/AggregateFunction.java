@@ -75,7 +75,10 @@ final class AggregateFunction {
     }
   }
 
-  /** Adds rows or partial results. Errors carry the origin of the call. */
+  /**
+   * Adds rows or partial results. An error is tagged with the view or policy that contains the
+   * call.
+   */
   private void accumulate(int[] groups, int count, DecodedColumn[] columns) {
     try {
       if (step == AggregateStep.FINAL) {
@@ -136,6 +139,10 @@ final class AggregateFunction {
     accumulator.ensureGroups(groups);
   }
 
+  /**
+   * Appends the output columns of a range of groups: partial results in a PARTIAL step, and final
+   * results otherwise.
+   */
   void write(int from, int count, List<Vector> output) {
     if (step == AggregateStep.PARTIAL) {
       output.addAll(List.of(accumulator.state(from, count)));

@@ -45,10 +45,10 @@ public final class AggregationOperator extends SpillingOperator {
   private boolean emitting;
   private int emittedGroups;
 
-  /** Decides how a PARTIAL step with keys continues. */
+  /** Decides whether a PARTIAL step with keys groups its rows or passes them through. */
   private final PartialAggregationPolicy partialPolicy = new PartialAggregationPolicy();
 
-  /** Per row of the last batch, its group. */
+  /** The group number of each row of the last batch. */
   private int[] groupsOfLastBatch = {};
 
   /** Rows of the last batch that are emitted without grouping. */
@@ -58,8 +58,10 @@ public final class AggregationOperator extends SpillingOperator {
   private @Nullable GroupMerger merger;
 
   /**
+   * Creates an operator without groups.
+   *
    * @param keyTypes types of the key columns
-   * @param partialLimitBytes bytes at which a PARTIAL step emits its groups
+   * @param partialLimitBytes memory size of the groups at which a PARTIAL step emits its groups
    */
   public AggregationOperator(
       OperatorContext context,
@@ -181,7 +183,10 @@ public final class AggregationOperator extends SpillingOperator {
     return Selection.rows(batch, others, otherCount);
   }
 
-  /** Starts with an empty table after a PARTIAL step has emitted all groups. */
+  /**
+   * Starts a new round with an empty table, after a PARTIAL step has emitted all groups. Frequent
+   * keys of the previous round are inserted in advance.
+   */
   private void startNextRound() {
     GroupTable last = table;
     DecodedColumn[] frequent =
@@ -280,7 +285,7 @@ public final class AggregationOperator extends SpillingOperator {
       }
       emitting = true;
     } else if (groupCount > 0) {
-      var unused = startRevoke(); // calls this method again when the write has ended
+      var unused = startRevoke(); // onInputEnded() is called again after the write
     } else {
       List<Integer> widths = functions.stream().map(AggregateFunction::stateWidth).toList();
       table = null;

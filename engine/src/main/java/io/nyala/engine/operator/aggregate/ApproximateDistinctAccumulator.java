@@ -13,10 +13,10 @@ import org.apache.datasketches.memory.Memory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The approximate number of distinct values. It uses HyperLogLog sketches of 4,096 registers. The
- * result is exact for a few values; for more values the error is below 3.3 % in 95 of 100 cases. A
- * sketch takes 40 bytes at first and grows to 4 KB. The partial result consists of the sketch's
- * bytes; it is NULL for a group without values.
+ * Estimates the number of distinct values with HyperLogLog sketches of 4,096 registers. The result
+ * is exact for a few values; for more values the error is below 3.3 % in 95 of 100 cases. A sketch
+ * takes 40 bytes at first and grows to 4 KB. The partial result consists of the sketch's bytes; it
+ * is NULL for a group without values.
  */
 final class ApproximateDistinctAccumulator implements Accumulator {
   private static final int LOG2_REGISTER_COUNT = 12;
@@ -122,7 +122,8 @@ final class ApproximateDistinctAccumulator implements Accumulator {
 
   @Override
   public long growthBytes(DecodedColumn[] arguments, int groupCount, int count) {
-    // one row per group creates many small sketches; with few groups, only few sketches can grow
+    // Heuristic: a batch spread over many groups creates only small sketches, and a batch with few
+    // groups can grow only a few sketches to their full size.
     long most = Math.min(count, Math.max(16L, count / 64)) * MAX_SKETCH_BYTES;
     return most + (SKETCH_OVERHEAD_BYTES + 64L) * count + 8L * (groupCount + count);
   }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CollectAccumulator implements Accumulator {
   /**
-   * Vector layout of a single value. It distinguishes a column of values (input rows) from a column
-   * of arrays (partial results).
+   * The vector layout of a single value. {@link #growthBytes} compares its argument with this
+   * layout to distinguish input rows (values) from partial results (arrays).
    */
   private final DataType elementLayout;
 
@@ -70,6 +70,9 @@ final class CollectAccumulator implements Accumulator {
   }
 
   /**
+   * Appends values to the lists of their groups. COLLECT_SET skips values that the group already
+   * contains.
+   *
    * @param positions positions of the rows to add, both in {@code groups} and in the column
    */
   private void append(int[] groups, DecodedColumn column, int[] positions, int count) {

@@ -38,12 +38,12 @@ final class DecimalSumAccumulator implements Accumulator {
   private final LongPages sums = new LongPages();
 
   /**
-   * One element per group: the carries out of the signed lower 64 bits of the sum. A carry is no
-   * error, unlike a sum of more than 38 digits.
+   * One element per group: the carries out of the signed lower 64 bits of the sum. A carry is
+   * normal and does not make the result NULL.
    */
   private final LongPages overflows = new LongPages();
 
-  /** Length of {@link #overflows}. Groups from this number on have no carries. */
+  /** Length of {@link #overflows}. Groups with this or a higher number have no carries. */
   private int groupsWithOverflows;
 
   private int groupCount;
@@ -103,6 +103,7 @@ final class DecimalSumAccumulator implements Accumulator {
       if (nulls == null || !nulls[p]) {
         long value = values[p];
         long next = sum + value;
+        // The addition overflowed if the sign of the result differs from that of both operands.
         if (((sum ^ next) & (value ^ next)) < 0) {
           addToGroup(0, 0, sum, 0);
           next = value;
@@ -146,6 +147,7 @@ final class DecimalSumAccumulator implements Accumulator {
       page[at + 1] += rows;
     }
     long carry = carries;
+    // The addition overflowed if the sign of the result differs from that of both operands.
     if (((before ^ sum) & (value ^ sum)) < 0) {
       carry += before < 0 ? -1 : 1;
     }
@@ -164,7 +166,8 @@ final class DecimalSumAccumulator implements Accumulator {
   }
 
   private void addWide(int group, long valueHigh, long valueLow, long rows) {
-    // if the sign bit of the low half is set, its signed value is too small by 2⁶⁴
+    // addToGroup reads the low half as signed, which is 2⁶⁴ too small if its top bit is set. Adding
+    // that bit to the carries compensates.
     addToGroup(group, valueHigh + (valueLow >>> 63), valueLow, rows);
     long sumHigh = highHalf(group);
     if ((sumHigh > MAX_SAFE_HIGH_HALF || sumHigh < -MAX_SAFE_HIGH_HALF)

@@ -49,6 +49,7 @@ final class Decimals {
    */
   static boolean divide(
       long high, long low, int shift, long divisor, int precision, long[] result) {
+    // Fast path: the value fits into a long even after it is multiplied by up to 10^4.
     if (high == low >> 63 && shift >= 0 && shift <= 4 && Math.abs(low) < Long.MAX_VALUE / 20_000) {
       long scaled = low * POWER_LOW[shift];
       long quotient = scaled / divisor;

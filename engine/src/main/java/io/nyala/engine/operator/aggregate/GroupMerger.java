@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the results of an aggregation that has spilled, one partition at a time. It merges the
- * partial results, adds the distinct values of DISTINCT calls again, and emits the groups.
+ * partial results, re-aggregates the spilled distinct values of DISTINCT calls, and emits the
+ * groups.
  *
- * <p>A partition that does not fit into memory is divided by other bits of the keys' hashes. This
- * does not help if one group has very many distinct values. These values are then divided by their
- * own hashes and added part by part. The partial results of such groups must fit into memory.
+ * <p>A partition that does not fit into memory is split into smaller partitions, using different
+ * bits of the keys' hashes. This does not help if one group has very many distinct values. In that
+ * case the distinct values are partitioned by their own hashes, and the parts are aggregated one at
+ * a time. The partial results of such groups must fit into memory.
  *
  * <p>Not thread-safe.
  */
@@ -51,7 +53,10 @@ final class GroupMerger implements AutoCloseable {
   private @Nullable GroupPartition partition;
   private @Nullable SpilledGroups childPartitions;
 
-  /** Parts of the current file that are still to be read, if the file was divided. */
+  /**
+   * The parts of the current file of distinct values that have not been read yet. Empty unless that
+   * file was split.
+   */
   private final ArrayDeque<SpillFile> pendingDistinctParts = new ArrayDeque<>();
 
   private @Nullable PartitionFiles distinctValueParts;
@@ -64,6 +69,8 @@ final class GroupMerger implements AutoCloseable {
   private int emittedGroups;
 
   /**
+   * Creates a merger and opens the first partition.
+   *
    * @param stateWidths number of columns in the partial result of each call; 0 for DISTINCT calls
    */
   GroupMerger(
@@ -101,7 +108,9 @@ final class GroupMerger implements AutoCloseable {
     }
   }
 
-  /** Creates functions that read the columns of the files. */
+  /**
+   * Creates one function per call, with its arguments remapped to the columns of the spill files.
+   */
   private List<AggregateFunction> createFunctions() {
     List<AggregateFunction> made = new ArrayList<>();
     for (int i = 0; i < calls.size(); i++) {
@@ -276,7 +285,8 @@ final class GroupMerger implements AutoCloseable {
       var unused = pendingWrite.begin(made.divide(current));
       return;
     }
-    // starts again with functions that have seen no values
+    // The file is read again from its start, in parts. Reset the functions that have already
+    // consumed some of its values.
     List<AggregateFunction> fresh = new ArrayList<>(functions);
     for (AggregateFunction function : functionsOfOpenFile()) {
       int index = functions.indexOf(function);
@@ -317,7 +327,10 @@ final class GroupMerger implements AutoCloseable {
     }
   }
 
-  /** Returns the functions that the open file belongs to. */
+  /**
+   * Returns the functions that consume the open file: all non-DISTINCT calls for file 0, and the
+   * i-th DISTINCT call for file i.
+   */
   private List<AggregateFunction> functionsOfOpenFile() {
     List<AggregateFunction> fed = new ArrayList<>();
     int distinct = 0;
@@ -341,7 +354,7 @@ final class GroupMerger implements AutoCloseable {
 
   private VectorBatch emit(GroupTable groups) {
     int size = groupCount(groups);
-    // creates the last groups for DISTINCT calls that have seen no values of them
+    // A DISTINCT call may have seen no values for some groups, so create any missing groups.
     functions.forEach(function -> function.ensureGroups(size));
     GroupTable keys = keyColumns.length == 0 ? null : groups;
     VectorBatch batch =

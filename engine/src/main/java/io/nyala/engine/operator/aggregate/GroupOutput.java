@@ -19,7 +19,7 @@ final class GroupOutput {
    *
    * @param table null for the single group without keys
    * @param end total number of groups
-   * @param held bytes that the account is charged with apart from the batch
+   * @param held bytes that the operator holds in addition to the batch
    */
   static VectorBatch nextBatch(
       OperatorContext context,
@@ -42,7 +42,7 @@ final class GroupOutput {
     for (AggregateFunction function : functions) {
       function.write(from, count, columns);
     }
-    context.memory().set(held); // the driver charges the batch
+    context.memory().set(held); // the driver accounts for the returned batch
     return new VectorBatch(count, columns.toArray(Vector[]::new));
   }
 
@@ -60,7 +60,7 @@ final class GroupOutput {
     return count;
   }
 
-  /** Returns the bytes of keys and results of variable length. */
+  /** Returns the heap bytes of the variable-length keys and results of a range of groups. */
   private static long variableLengthBytes(
       @Nullable GroupTable table, List<AggregateFunction> functions, int from, int count) {
     long bytes = table == null ? 0 : table.keyBytes(from, count);

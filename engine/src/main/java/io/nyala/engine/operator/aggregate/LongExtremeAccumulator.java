@@ -51,7 +51,7 @@ final class LongExtremeAccumulator implements Accumulator {
     return new Vector[] {result(from, count)};
   }
 
-  /** The partial result of a single row is its value. */
+  /** Returns the arguments unchanged, because the partial result of a single row is its value. */
   @Override
   public Vector[] statesOfRows(Vector[] arguments, int count) {
     return arguments;

@@ -14,8 +14,8 @@ final class PartialAggregationPolicy {
     /** Collects as many groups as possible and measures how many rows share a group. */
     TRIAL,
     /**
-     * Emits groups before they exceed the processor's cache. Used if equal keys are close to each
-     * other.
+     * Emits the groups before they outgrow the processor's cache. Used if rows with equal keys are
+     * close together in the input.
      */
     CACHE_SIZED,
     /** Emits rows without grouping them. Used if nearly every row has a different key. */
@@ -39,8 +39,8 @@ final class PartialAggregationPolicy {
 
   /**
    * If the rate of new groups stays above this share of its earlier value, keeping more groups in
-   * memory would not reduce the output. The value is chosen so that a million keys in random order
-   * fall below it: enough of their rows find an existing group.
+   * memory would not reduce the output. The threshold is chosen so that a million distinct keys in
+   * random order fall below it, because a growing share of their rows finds an existing group.
    */
   private static final double STEADY_RATE_THRESHOLD = 0.98;
 
@@ -50,7 +50,7 @@ final class PartialAggregationPolicy {
    */
   private static final double ALL_DIFFERENT_THRESHOLD = 0.99;
 
-  /** The result of a trial is valid for this many times as many rows as the trial had. */
+  /** The mode that a trial chooses stays in effect for this factor times the trial's row count. */
   private static final int TRIAL_VALIDITY_FACTOR = 16;
 
   /** A key is frequent if at least one in this many rows of a batch has it. */

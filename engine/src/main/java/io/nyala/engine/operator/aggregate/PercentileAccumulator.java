@@ -36,7 +36,10 @@ final class PercentileAccumulator implements Accumulator {
   private final Kind kind;
   private final String function;
 
-  /** Whether the fraction is an array of fractions. The result is an array, too, then. */
+  /**
+   * Whether the second argument is an array of fractions, in which case the result is also an
+   * array.
+   */
   private final boolean arrayOfFractions;
 
   private @Nullable Quantiles[] groups = new Quantiles[1];
@@ -213,8 +216,9 @@ final class PercentileAccumulator implements Accumulator {
   }
 
   /**
-   * Assumes that the largest group doubles its capacity: its old and new arrays then exist
-   * together, and sorting needs as much memory again.
+   * Returns an upper bound that assumes that the largest group doubles its capacity. The old and
+   * the new arrays of that group then exist at the same time, and sorting needs additional
+   * temporary arrays.
    */
   @Override
   public long growthBytes(DecodedColumn[] arguments, int groupCount, int count) {

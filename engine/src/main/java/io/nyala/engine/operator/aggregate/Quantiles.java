@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The values of one group and how often each occurred. They are sorted, except for the most
- * recently added values at the end. In exact mode every distinct value is kept. With a limited
- * number of bins, the nearest values are combined when there are more (Ben-Haim and Tom-Tov, "A
- * Streaming Parallel Decision Tree Algorithm", 2010). The result is exact as long as the bins
- * suffice.
+ * Computes quantiles from the values of one group and their frequencies. The values are sorted,
+ * except for the most recently added values at the end. In exact mode every distinct value is kept.
+ * With a limited number of bins, the nearest values are combined when there are more values than
+ * bins (Ben-Haim and Tom-Tov, "A Streaming Parallel Decision Tree Algorithm", 2010). The result is
+ * exact as long as the number of distinct values does not exceed the number of bins.
  */
 final class Quantiles {
-  /** Number of bins that stands for exact mode. */
+  /** The value of {@code maxBins} that selects exact mode. */
   static final int EXACT = 0;
 
   private static final int HEADER_BYTES = 3 * Integer.BYTES;
@@ -26,6 +26,8 @@ final class Quantiles {
   private int sortedCount;
 
   /**
+   * Creates an object without values.
+   *
    * @param fractions the requested quantiles, from 0 to 1
    * @param maxBins largest number of values to keep, or {@link #EXACT}
    */
@@ -73,8 +75,8 @@ final class Quantiles {
   }
 
   /**
-   * Sorts the values, combines equal ones, and then combines the nearest ones until the bins
-   * suffice.
+   * Sorts the values, combines equal ones, and then combines the nearest ones until at most {@code
+   * maxBins} values remain.
    */
   private void compact() {
     if (sortedCount < size) {
@@ -134,8 +136,8 @@ final class Quantiles {
   }
 
   /**
-   * Combines neighboring values until the bins suffice, those with the smallest distances first.
-   * Each pass combines pairs only, so that a dense region becomes many means instead of one.
+   * Combines neighboring values until at most {@code maxBins} remain, starting with the closest
+   * pairs. Each pass combines pairs only, so that a dense region becomes many means instead of one.
    */
   private void mergeNearestValues() {
     while (size > maxBins) {

@@ -38,6 +38,8 @@ final class SpilledGroups implements AutoCloseable {
   private final List<PartitionFiles> files = new ArrayList<>();
 
   /**
+   * Creates the empty partition files.
+   *
    * @param distinctCalls number of DISTINCT calls, whose distinct values are written to files of
    *     their own
    * @param level number of times that the groups have been partitioned before
@@ -136,6 +138,8 @@ final class SpilledGroups implements AutoCloseable {
     }
 
     /**
+     * Creates a writer.
+     *
      * @param hashedColumns number of leading columns whose hash chooses the partition
      */
     Writer(PartitionFiles target, int hashedColumns) {
@@ -156,8 +160,8 @@ final class SpilledGroups implements AutoCloseable {
       }
       long[] hashes = new long[count];
       ColumnHash.hashRows(Arrays.copyOf(columns, hashedColumns), count, hashes);
-      // the plain hash chooses the task and its first rehash the driver, so partitions need further
-      // rehashes
+      // The hash selects the task, and the first rehash selects the driver. Rehash again, so that
+      // the partition is independent of both and of the partitions of earlier levels.
       for (int i = 0; i < level + 2; i++) {
         ColumnHash.rehash(hashes, count);
       }
@@ -180,7 +184,10 @@ final class SpilledGroups implements AutoCloseable {
     }
   }
 
-  /** Returns the bytes that {@link #divide} and {@link #divideDistinctValues} take. */
+  /**
+   * Returns the working memory, in bytes, that {@link #divide} and {@link #divideDistinctValues}
+   * need.
+   */
   static long bytesForDividing(OperatorContext context) {
     return 2 * PartitionBuffer.fullBytes(context.memory().effectiveLimit());
   }

@@ -85,8 +85,8 @@ final class StoredValueAccumulator implements Accumulator {
   }
 
   /**
-   * Returns whether a new value replaces the present one, given the result of comparing the present
-   * value with it.
+   * Returns whether a new value replaces the stored value, given the result of comparing the stored
+   * value with the new one.
    */
   private boolean shouldReplace(int presentToValue) {
     return retention == Retention.LARGEST ? presentToValue < 0 : presentToValue > 0;
@@ -147,7 +147,10 @@ final class StoredValueAccumulator implements Accumulator {
     return new Vector[] {result(from, count)};
   }
 
-  /** The partial result of a single row is its value. A scalar subquery has no partial results. */
+  /**
+   * Returns the arguments unchanged, because the partial result of a single row is its value. Not
+   * called for scalar subqueries, which have no partial step.
+   */
   @Override
   public Vector[] statesOfRows(Vector[] arguments, int count) {
     return arguments;

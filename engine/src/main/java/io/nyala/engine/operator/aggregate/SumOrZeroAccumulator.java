@@ -37,7 +37,10 @@ record SumOrZeroAccumulator(Accumulator sum) implements Accumulator {
     return sum.statesOfRows(arguments, count);
   }
 
-  /** Sums leave 0 at NULL positions, so clearing the NULL flags is sufficient. */
+  /**
+   * Returns the sums with their NULL flags removed. The wrapped accumulator stores 0 at NULL
+   * positions.
+   */
   @Override
   public Vector result(int from, int count) {
     Vector result = sum.result(from, count);

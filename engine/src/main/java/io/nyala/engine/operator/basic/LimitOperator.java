@@ -6,8 +6,8 @@ import io.nyala.spi.vector.VectorBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements OFFSET and LIMIT: skips rows, then passes on a number of rows. It is finished after
- * that, even if more input would come.
+ * Implements OFFSET and LIMIT: skips rows, then passes on a number of rows. The operator then
+ * finishes without reading the remaining input.
  */
 public final class LimitOperator implements Operator {
   private long rowsToSkip;

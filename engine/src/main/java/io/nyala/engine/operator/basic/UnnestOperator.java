@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats each row for every element of its array or every entry of its map. Copies no values: the
- * output columns are dictionaries over the input columns. The columns of the elements are
- * dictionaries, too, unless some rows have no elements.
+ * Repeats each row for every element of its array or every entry of its map. The output columns are
+ * dictionary vectors over the input columns. Only the element columns are copied, and only if an
+ * outer unnest must emit NULL for an empty collection.
  */
 public final class UnnestOperator implements Operator {
   private static final int NO_ELEMENT = -1;

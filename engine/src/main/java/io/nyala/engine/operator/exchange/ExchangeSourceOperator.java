@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Emits the rows that other tasks send, in the order of their arrival. */
 public final class ExchangeSourceOperator implements SourceOperator {
-  /** Name of the fault point that is passed for every received batch. */
+  /** Name of the fault injection point that each received batch triggers. */
   public static final String EXCHANGE_FAULT = "task.exchange";
 
   private final OperatorContext context;
@@ -19,6 +19,8 @@ public final class ExchangeSourceOperator implements SourceOperator {
   private boolean closed;
 
   /**
+   * Creates the source of one driver.
+   *
    * @param openDrivers number of drivers that share the client; the last one to close also closes
    *     the client
    */

@@ -16,6 +16,8 @@ public final class OutputOperator implements Operator {
   private boolean finished;
 
   /**
+   * Creates the output operator of one driver.
+   *
    * @param openDrivers number of drivers that share the buffer; when the last one finishes, the
    *     buffer is marked as complete
    */

@@ -28,12 +28,15 @@ public final class RowRouter {
   private int nextConsumer;
 
   /**
+   * Creates the router of one driver.
+   *
    * @param limit maximum bytes of input batches to buffer while small outputs are coalesced
-   * @param bucketHash Hive's bucket hash over the routing columns; only for BUCKET
+   * @param bucketHash Hive's bucket hash over the routing columns; null unless the routing is
+   *     BUCKET
    * @param bucketConsumers the consumer of each bucket; if empty, buckets are assigned to consumers
    *     in turn
-   * @param frequentKeys finds frequent keys if HASH routing may spread them over several tasks,
-   *     else null
+   * @param frequentKeys detects skewed keys, whose rows HASH routing spreads over several tasks;
+   *     null if keys must not be spread
    */
   public RowRouter(
       OperatorContext context,

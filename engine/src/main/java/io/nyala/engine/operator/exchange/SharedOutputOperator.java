@@ -23,6 +23,8 @@ public final class SharedOutputOperator implements Operator {
   private boolean finished;
 
   /**
+   * Creates the output operator of one driver.
+   *
    * @param openDrivers number of drivers that share the pages; when the last one finishes, the
    *     output is marked as complete
    */

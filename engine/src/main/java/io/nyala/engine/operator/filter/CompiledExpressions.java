@@ -34,6 +34,8 @@ public final class CompiledExpressions implements ProcessorFactory {
   }
 
   /**
+   * Creates a factory that interprets an expression at first and compiles it later.
+   *
    * @param interpretedRows number of rows for which an expression is interpreted before code is
    *     generated for it
    */
@@ -42,8 +44,8 @@ public final class CompiledExpressions implements ProcessorFactory {
   }
 
   /**
-   * Like the constructor, but also generates some code on a background thread, so that the compiler
-   * is loaded before the first query.
+   * Creates a factory as {@link #CompiledExpressions(int)} does, and compiles sample expressions on
+   * a background thread, so that the compiler's classes are loaded before the first query.
    */
   public static CompiledExpressions warmingUp(int interpretedRows) {
     Thread thread =
@@ -62,7 +64,8 @@ public final class CompiledExpressions implements ProcessorFactory {
       CancellationToken cancellation) {
     BatchProcessor processor =
         compile(Optional.ofNullable(filter), projections, constants, cancellation);
-    // if the batch is filtered a second time, the same rows must pass
+    // Selective decoding may evaluate the filter a second time, so it requires a deterministic
+    // filter.
     boolean mayBeFew = filter == null || isDeterministic(filter);
     return (batch, runtimeRowFilter) -> {
       int[] selected = new int[batch.size()];

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link PageProcessor} on each batch. It first waits for the runtime filters that it
- * applies. If expressions produce long texts, it processes fewer rows at a time, down to a single
+ * applies. If expressions produce long strings, it processes fewer rows at a time, down to a single
  * row.
  */
 public final class FilterProjectOperator implements Operator {
@@ -28,7 +28,7 @@ public final class FilterProjectOperator implements Operator {
   private @Nullable VectorBatch output;
 
   /**
-   * A batch that is processed in parts. {@link #nextRow} is the first row that is left, {@link
+   * A batch that is processed in parts. {@link #nextRow} is the first unprocessed row, and {@link
    * #rowsPerStep} the number of rows to process at a time.
    */
   private @Nullable VectorBatch pendingBatch;
@@ -50,6 +50,8 @@ public final class FilterProjectOperator implements Operator {
   }
 
   /**
+   * Creates an operator that also applies runtime filters.
+   *
    * @param runtimeRowFilter runtime filters of the scan directly below this operator
    */
   public FilterProjectOperator(

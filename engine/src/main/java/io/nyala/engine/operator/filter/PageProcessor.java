@@ -3,7 +3,7 @@ package io.nyala.engine.operator.filter;
 import io.nyala.engine.runtimefilter.RuntimeRowFilter;
 import io.nyala.spi.vector.VectorBatch;
 
-/** A filter combined with projections. One thread at a time. */
+/** Applies a filter and projections to batches. Not thread-safe. */
 @FunctionalInterface
 public interface PageProcessor {
   /**

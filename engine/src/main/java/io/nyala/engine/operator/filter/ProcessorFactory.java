@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ProcessorFactory {
   /**
+   * Creates a processor that filters rows and computes the output columns.
+   *
    * @param filter BOOLEAN expression; null to keep all rows
    * @param projections one expression per output column
    * @param cancellation token that functions check if they work for a long time on a single value

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks the last row of each group in rows that are sorted by the group keys. A batch is emitted
- * when the first row of the next batch is known.
+ * Appends a column that is 1 for the last row of each group and 0 for other rows. The input must be
+ * sorted by the group keys. A batch is emitted only when the first row of the next batch is known.
  */
 public final class GroupEndsOperator implements Operator {
   private final OperatorContext context;

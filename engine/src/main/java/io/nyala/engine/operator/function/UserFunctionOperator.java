@@ -33,10 +33,15 @@ public final class UserFunctionOperator implements Operator {
   private long retainedBytes;
   private boolean finishing;
 
-  /** Per call, completes when its function has returned all results. Empty before the end. */
+  /**
+   * One future per call, which completes when the function has returned all results. The list is
+   * empty until {@link #finish} is called.
+   */
   private List<CompletableFuture<Void>> endFutures = List.of();
 
   /**
+   * A batch that has been sent to the workers, with the futures of its result columns.
+   *
    * @param ready completes, never exceptionally, when all values have arrived or one of the calls
    *     has failed
    */

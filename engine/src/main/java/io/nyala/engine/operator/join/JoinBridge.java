@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class JoinBridge {
-  /** The answer to a driver that has processed all its probe rows. */
+  /** The result of {@link #onProbeFinished}. */
   enum ProbeOutcome {
-    /** The table is being written to disk. The driver must ask again after that. */
+    /** The table is being written to disk. The driver must repeat the call after the write. */
     RETRY_LATER,
     /** Other drivers still probe the table. */
     OTHERS_STILL_PROBING,
@@ -66,7 +66,9 @@ public final class JoinBridge {
   private boolean earlyEndAllowed;
 
   /**
-   * @param memory an account of its own, which the bridge closes
+   * Creates a bridge without a table.
+   *
+   * @param memory a dedicated memory account, which the bridge closes
    * @param probeDrivers number of probing drivers
    */
   public JoinBridge(MemoryContext memory, int probeDrivers) {
@@ -82,8 +84,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Adds a frequent key of another task. Any driver may receive probe rows with this key from then
-   * on.
+   * Adds a skewed key whose build rows another task has copied to this task. Any driver may receive
+   * probe rows with this key from then on.
    *
    * @return false if the key cannot be accepted, because a driver has ended or may end before all
    *     its rows have arrived
@@ -104,8 +106,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Returns whether drivers may end early if there are no build rows. After it has returned true,
-   * no keys of other tasks are accepted.
+   * Returns whether drivers may finish early if there are no build rows. After this method has
+   * returned true, {@link #acceptReplicatedKey} rejects all keys.
    */
   synchronized boolean tryAllowEarlyEnd() {
     earlyEndAllowed |= replicatedKeys.isEmpty();
@@ -298,8 +300,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Tells the bridge that a driver has probed all its rows. If the answer is LAST, the table stays
-   * in memory until {@link #freeTable}.
+   * Tells the bridge that a driver has probed all its rows. If the result is {@code LAST_DRIVER},
+   * the table stays in memory until {@link #freeTable}.
    */
   synchronized ProbeOutcome onProbeFinished() {
     checkFailure();
@@ -330,8 +332,8 @@ public final class JoinBridge {
    * Tells the bridge that a driver ends.
    *
    * @param inside whether the driver is between {@link #tryAcquireTable} and {@link #releaseTable}
-   * @param unfinished whether the driver has not called {@link #onProbeFinished}; rows that it has
-   *     not emitted are not needed then
+   * @param unfinished whether the driver has not called {@link #onProbeFinished}; its remaining
+   *     output is not needed in that case
    */
   void onProbeClosed(OperatorContext context, boolean inside, boolean unfinished) {
     if (inside) {

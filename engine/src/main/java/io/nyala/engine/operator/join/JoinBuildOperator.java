@@ -26,10 +26,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the build side of a join. It keeps one row per key if the join only asks whether a match
- * exists and has no further condition. When memory is short, it writes half of the partitions that
- * are still in memory to disk; later rows of these partitions follow them. The operator is the last
- * one of its pipeline.
+ * Collects the build side of a join. It keeps one row per key if the join only tests whether a
+ * match exists and has no further condition. When memory is short, it writes half of the partitions
+ * that are still in memory to disk. Later rows of these partitions are also written to disk. The
+ * operator is the last one of its pipeline.
  */
 public final class JoinBuildOperator extends SpillingOperator {
   private final OperatorContext context;
@@ -49,15 +49,18 @@ public final class JoinBuildOperator extends SpillingOperator {
   // after the write has ended.
   private @Nullable RowStore rowsKeptInMemory;
 
-  // The table while other drivers help to build it. Its rows do not change any more.
+  // The table build that other drivers are helping with, or null. No rows are added once it has
+  // started.
   private @Nullable ParallelTableBuild parallelBuild;
 
   private boolean nullKeysSeen;
   private boolean finished;
 
   /**
-   * @param filters receives all keys at the end, unless some of them are on disk; closed with the
-   *     operator
+   * Creates an operator without rows.
+   *
+   * @param filters the runtime filters, which receive all build keys at the end unless rows were
+   *     spilled; closed with the operator
    */
   public JoinBuildOperator(
       OperatorContext context, JoinBridge bridge, JoinProperties properties, KeyFilters filters) {
@@ -129,8 +132,8 @@ public final class JoinBuildOperator extends SpillingOperator {
   }
 
   /**
-   * Adds the rows {@code positions[0…kept-1]} to the rows in memory, or the first {@code kept} rows
-   * if {@code positions} is null.
+   * Adds the rows {@code positions[0…rowCount-1]} to the rows in memory, or the first {@code kept}
+   * rows if {@code positions} is null.
    */
   private void append(
       RowStore store,
@@ -257,8 +260,8 @@ public final class JoinBuildOperator extends SpillingOperator {
   }
 
   /**
-   * Chooses the partitions to write: half of those in memory, or all if there is no memory to copy
-   * the remaining rows.
+   * Returns a bit mask of the partitions to write to disk: half of those in memory, or all if there
+   * is no memory to copy the remaining rows.
    */
   private int choosePartitionsToSpill(SpilledJoin onDisk, boolean room) {
     int left = room ? onDisk.partitionsInMemory() / 2 : 0;
@@ -350,7 +353,7 @@ public final class JoinBuildOperator extends SpillingOperator {
     }
     PartitionBuffer leaving = buffer;
     if (leaving != null && leaving.size() > 0) {
-      var unused = flush(leaving); // calls this method again when the write has ended
+      var unused = flush(leaving); // onInputEnded() is called again after the write
       return;
     }
     distinctKeys = null;
@@ -358,7 +361,7 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (reserve(needed)) {
       buildAndPublishTable(store);
     } else {
-      var unused = startRevoke(); // calls this method again when the write has ended
+      var unused = startRevoke(); // onInputEnded() is called again after the write
     }
   }
 
@@ -373,7 +376,7 @@ public final class JoinBuildOperator extends SpillingOperator {
             : JoinTable.build(store, properties, properties.tracksBuildMatches(), cancellation);
     if (large
         && ParallelTableBuild.isProfitable(table, bridge.probeDrivers())
-        && !memory.isNearLimit() // rows cannot be spilled during the build
+        && !memory.isNearLimit() // rows cannot be spilled during a parallel build
         && memory.tryReserve(ParallelTableBuild.bytes(store.size()))) {
       parallelBuild = new ParallelTableBuild(table, bridge.probeDrivers(), cancellation);
       bridge.shareBuild(parallelBuild);
@@ -381,7 +384,7 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (spilled == null) {
       filters.publish(store, cancellation);
     } else {
-      filters.close(); // the keys on disk cannot be included
+      filters.close(); // a runtime filter without the spilled keys would drop matching rows
     }
     if (parallelBuild == null) {
       if (large) {
@@ -419,7 +422,9 @@ public final class JoinBuildOperator extends SpillingOperator {
 
   @Override
   public boolean isFinished() {
-    advance(); // once the earlier operators have closed, the driver only calls this method
+    // The work is done here because, once the upstream operators have closed, the driver calls no
+    // other method.
+    advance();
     ParallelTableBuild current = parallelBuild;
     if (current != null && !isClosed()) {
       continueParallelBuild(current);

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins probe batches with a table, one batch at a time. It returns pairs of matching rows as it
- * finds them. After the last table for a batch it returns the probe rows that outer, semi, anti and
- * mark joins emit according to their match status. Charges the operator's account. Not thread-safe.
+ * finds them. A spilled join may join one batch with several tables. After the last table, this
+ * class returns the probe rows that outer, semi, anti and mark joins emit according to their match
+ * status. Memory is charged to the operator's account. Not thread-safe.
  */
 final class JoinOutput {
   /**
@@ -59,7 +60,9 @@ final class JoinOutput {
     this.buildRows = new int[context.batchRows()];
   }
 
-  /** Charges the bytes that the operator holds apart from this object. */
+  /**
+   * Sets the bytes that the operator holds outside this object, and updates the memory reservation.
+   */
   void setOperatorBytes(long bytes) {
     operatorBytes = bytes;
     context.memory().set(operatorBytes + probeBytes);
@@ -84,6 +87,8 @@ final class JoinOutput {
   }
 
   /**
+   * Starts to join a probe batch with a table.
+   *
    * @param last whether no other table follows for this batch, so that unmatched rows can be
    *     determined
    */
@@ -187,7 +192,8 @@ final class JoinOutput {
   }
 
   /**
-   * Returns the first of the waiting pairs. Their memory is charged before the batch is created.
+   * Returns as many of the pending pairs as fit into one batch. Their memory is reserved before the
+   * batch is created.
    */
   private VectorBatch emitPendingPairs(VectorBatch batch, JoinTable over) {
     int count = pendingPairs;
@@ -200,7 +206,7 @@ final class JoinOutput {
     adjustCandidateLimit(count, rightBytes);
     VectorBatch left = Selection.rows(batch, positions, count);
     VectorBatch pairs = concatenateColumns(left, over.rows().gatherColumns(buildRows, count));
-    charge(0); // the driver charges the batch
+    charge(0); // the driver accounts for the returned batch
     pendingPairs -= count;
     System.arraycopy(positions, count, positions, 0, pendingPairs);
     System.arraycopy(buildRows, count, buildRows, 0, pendingPairs);
@@ -265,7 +271,10 @@ final class JoinOutput {
     nextBuildRow = 0;
   }
 
-  /** Returns the next of these build rows, or null after the last one. */
+  /**
+   * Returns the next batch of the build rows described at {@link #startBuildRows}, or null after
+   * the last batch.
+   */
   @Nullable VectorBatch nextBuildRows() {
     JoinTable over = Objects.requireNonNull(table);
     int limit = context.batchRows(over.rows().bytes(), over.size());
@@ -290,7 +299,7 @@ final class JoinOutput {
             ? concatenateColumns(
                 new VectorBatch(rows, nullColumns(properties.probeTypes(), rows)), columns)
             : new VectorBatch(rows, columns);
-    charge(0); // the driver charges the batch
+    charge(0); // the driver accounts for the returned batch
     return result;
   }
 }

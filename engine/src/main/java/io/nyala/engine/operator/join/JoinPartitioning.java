@@ -10,6 +10,8 @@ final class JoinPartitioning {
   private JoinPartitioning() {}
 
   /**
+   * Writes the partition number of each row into {@code numbers}.
+   *
    * @param hashes hashes of the rows' keys, which are the same at every level; overwritten
    * @param nullKeys flags of rows that cannot match; they are distributed evenly, so that many of
    *     them do not form one large partition; null if there are none

@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the probe side with the table of the build side. With equal keys it is a hash join. Without
- * them it searches ranges if the condition compares columns, else it compares all rows (nested
- * loops).
+ * Joins the probe side with the table of the build side. With equality keys it is a hash join.
+ * Without equality keys it is a range join if the condition compares columns of both sides, and a
+ * nested loop join otherwise.
  *
  * <p>The output of all join kinds comes in this order:
  *
@@ -134,8 +134,8 @@ public final class JoinProbeOperator implements Operator {
   }
 
   /**
-   * Separates the rows with frequent keys of other tasks. Returns the remaining rows, or null if
-   * there are none.
+   * Queues the rows whose keys are skewed keys that other tasks have replicated to this task.
+   * Returns the remaining rows, or null if there are none.
    */
   private @Nullable VectorBatch separateReplicatedKeys(
       VectorBatch batch, List<ReplicatedKey> keys) {
@@ -195,7 +195,10 @@ public final class JoinProbeOperator implements Operator {
     }
   }
 
-  /** Returns as many rows as can be copied at once. The other rows wait. */
+  /**
+   * Returns as many leading rows as can be copied at once, and stores the remaining rows in {@link
+   * #pendingBatch}.
+   */
   private VectorBatch takeCopyablePrefix(VectorBatch batch) {
     int most = CopiedRowSize.maxRowsPerCopy(batch, context.memory());
     if (most < batch.size()) {
@@ -224,8 +227,9 @@ public final class JoinProbeOperator implements Operator {
     int[] numbers = new int[count];
     JoinPartitioning.assignPartitions(
         hashes, null, count, 0, properties.spillPartitionCount(), numbers);
-    // A row with a NULL key cannot match, so it can be joined with any part of the build side. A
-    // mark join that must find unknown comparisons with all build rows has only one partition.
+    // A row with a NULL key cannot match, so it can be joined with any part of the build side. The
+    // exception is a mark join that must compare the row with all build rows to decide between
+    // FALSE and NULL. That join has only one partition.
     boolean[] nullKeys =
         properties.spillPartitionCount() > 1 ? properties.findNullKeys(keys, count) : null;
     int[] staying = new int[count];
@@ -261,7 +265,7 @@ public final class JoinProbeOperator implements Operator {
     var unused = pendingWrite.begin(onDisk.area().submit(() -> leaving.writeTo(files, null)));
   }
 
-  /** Does everything that is possible without new input and without emitting rows. */
+  /** Performs the state changes that need no new input and emit no rows. */
   private void advance() {
     if (closed) {
       return;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties of a join that its build side and its probe side need.
  *
- * @param range how build rows are found if there are no equal keys; null if every build row is a
+ * @param range how build rows are found if there are no equality keys; null if every build row is a
  *     candidate
  */
 @SuppressWarnings("ArrayRecordComponent") // read-only; never compared for equality
@@ -42,7 +42,7 @@ public record JoinProperties(
         RangeKeys.of(join));
   }
 
-  /** Returns whether build rows are found by comparisons instead of equal keys. */
+  /** Returns whether build rows are found by range comparisons instead of equality keys. */
   public boolean isRange() {
     return range != null;
   }
@@ -97,9 +97,10 @@ public record JoinProperties(
   }
 
   /**
-   * Returns the number of partitions of the join when it spills. It is 1 if rows of different
-   * partitions could match: for joins without keys, and for LEFT_MARK joins that have several keys
-   * or a further condition, because they must find unknown comparisons.
+   * Returns the number of partitions of the join when it spills. The result is 1 if each probe row
+   * must be compared with all build rows. That applies to joins without keys, and to LEFT_MARK
+   * joins with several keys or a residual condition, whose result is NULL if any comparison is
+   * unknown.
    */
   int spillPartitionCount() {
     boolean meetAll = kind == JoinKind.LEFT_MARK && (buildKeys.length > 1 || hasResidual);

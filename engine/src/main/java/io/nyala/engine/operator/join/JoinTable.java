@@ -10,15 +10,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash table of a join's build side. It finds build rows by the {@linkplain KeyCodes code} of
- * their keys.
+ * The hash table of a join's build side. It finds build rows by their code, a single number that
+ * {@link KeyCodes} computes from all keys of a row.
  *
  * <ul>
  *   <li>If the codes are dense, an array has one element per code.
  *   <li>Otherwise the table uses open addressing. A slot is a number with the code in its high bits
  *       and the row in its low bits.
- *   <li>Both lead to the last row with the code. The other rows with this code form a linked list
- *       behind it.
+ *   <li>In both layouts a lookup returns the most recently added row with the code. That row is the
+ *       head of a linked list of all rows with the code.
  *   <li>Rows with NULL in a key that is compared by {@code =} are never found.
  * </ul>
  *
@@ -31,7 +31,7 @@ final class JoinTable {
   private static final int MAX_CODE_BITS = 62;
   private static final byte MATCHED = 1;
 
-  /** Flag of the first row with a code: all rows with this code have matched. */
+  /** Flag on the head of a list of rows with equal codes: all rows of the list have matched. */
   private static final byte ALL_MATCHED = 2;
 
   private static final int MAX_HEADS = 1 << 30;
@@ -50,15 +50,20 @@ final class JoinTable {
    */
   private final byte[] flags;
 
-  /** Per code, the row plus 1. Null if the table uses slots. */
+  /**
+   * For each code, the number of its head row plus 1, or 0 for no row. Null if the table uses open
+   * addressing.
+   */
   private final int @Nullable [] heads;
 
   private final long[] slots;
 
-  /** Per row, the previous row with the same code plus 1. Null if all codes are different. */
+  /**
+   * Per row, the previous row with the same code plus 1. Null if no two rows have the same code.
+   */
   private @Nullable IntPages nextRows;
 
-  /** Finds rows in joins without equal keys. Null if every row is a candidate. */
+  /** Finds rows in joins without equality keys. Null if every row is a candidate. */
   private @Nullable RangeIndex ranges;
 
   private boolean hasDuplicateCodes;
@@ -81,6 +86,8 @@ final class JoinTable {
   }
 
   /**
+   * Builds a table on the calling thread.
+   *
    * @param rows all rows of the table
    * @param tracksMatches whether {@link #markMatched} will be called
    */
@@ -182,8 +189,8 @@ final class JoinTable {
   }
 
   /**
-   * Adds a row to the first free slot from its code's home slot on, or to the slot that already has
-   * this code.
+   * Inserts an entry by linear probing from the home slot of its code. If a slot already contains
+   * the code, the new row becomes the head of that slot's list.
    */
   private void insertIntoSlot(long entry) {
     int mask = slots.length - 1;
@@ -204,7 +211,7 @@ final class JoinTable {
    * Computes the codes of rows. A row with NULL in a key that is compared by {@code =} gets {@link
    * KeyCodes#NONE}.
    *
-   * @return the row numbers of these rows
+   * @return the numbers of the rows with such a NULL key
    */
   int[] computeCodes(int from, int count, long[] found) {
     codes.computeBuildCodes(rows, from, count, found);
@@ -239,7 +246,9 @@ final class JoinTable {
     nextRows = allocateNextRows();
   }
 
-  /** Returns the number of array elements or slots. The table can be filled in parts of them. */
+  /**
+   * Returns the number of array elements or slots. A parallel build divides this range into parts.
+   */
   int capacity() {
     return heads == null ? slots.length : heads.length;
   }
@@ -281,7 +290,7 @@ final class JoinTable {
    * Adds {@linkplain #sortByPart sorted} rows of one part. Rows with lower numbers must have been
    * added before. Only one thread at a time may add rows to the same part.
    *
-   * @param end the end of the part
+   * @param end index of the first slot after the part
    * @param left receives entries for which the part has no free slot; pass them to {@link #finish}
    */
   void add(long[] sorted, int from, int to, int end, LongConsumer left) {
@@ -324,6 +333,8 @@ final class JoinTable {
   }
 
   /**
+   * Links a row to the previous row with the same code.
+   *
    * @param before the previous row with the same code plus 1, or 0 if there is none
    */
   private void link(int row, int before) {
@@ -363,7 +374,7 @@ final class JoinTable {
     return nextRows == null;
   }
 
-  /** Finds the first row with each code, or -1 if there is none. */
+  /** Looks up each code, and writes the head row of its list, or -1 if no row has the code. */
   void findFirstRows(long[] sought, int count, int[] found) {
     int[] byCode = heads;
     if (byCode != null) {
@@ -432,8 +443,9 @@ final class JoinTable {
   }
 
   /**
-   * Marks all rows with the same code as matched. {@code row} is the {@link #findFirstRows} row
-   * with this code. A concurrent {@link #markMatched} can remove this mark, which only costs time.
+   * Marks all rows with the same code as matched. {@code row} must be the head row that {@link
+   * #findFirstRows} returned. A concurrent {@link #markMatched} can remove this mark, which makes
+   * the join slower but not incorrect.
    */
   void markAllMatched(int row) {
     flags[row] |= ALL_MATCHED;

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes one number, the code, for all keys of a row. Equal keys have equal codes. If every key
- * is of kind LONG and the ranges of the build rows' values are small enough together, the code is
- * the position of the keys within these ranges. Different keys then have different codes, and rows
- * outside of the ranges match nothing. Otherwise the code is a part of the hash. Immutable.
+ * is of kind LONG and the product of the build rows' value ranges is small enough, the code is a
+ * mixed-radix number with one digit per key. Different keys then have different codes, and rows
+ * outside of the ranges match nothing. Otherwise the code is the upper bits of the keys' hash.
+ * Immutable.
  */
 final class KeyCodes {
   /** The code of a row that matches no build row. */
@@ -33,7 +34,8 @@ final class KeyCodes {
      */
     void add(long[] values, int @Nullable [] ids, int count, long[] codes) {
       for (int i = 0; i < count; i++) {
-        // a difference that overflows is negative or exceeds the range, too
+        // The shift yields -1 (NONE) if the offset is negative, the offset exceeds the range, or
+        // the code is already NONE. A subtraction that overflows also counts as out of range.
         long offset = values[ids == null ? i : ids[i]] - minValue;
         long outside = (offset | (range - offset) | codes[i]) >> 63;
         codes[i] = (codes[i] + offset * stride) | outside;
@@ -55,6 +57,8 @@ final class KeyCodes {
   }
 
   /**
+   * Chooses the encoding for the keys of a build side.
+   *
    * @param rows all rows of the build side
    * @param bits largest number of bits of a code; at most 62
    */
@@ -84,7 +88,10 @@ final class KeyCodes {
     return new KeyCodes(keys, null, 1L << bits, Long.SIZE - bits);
   }
 
-  /** Returns null if the number of values in the range exceeds a long. */
+  /**
+   * Returns the range of the column's non-NULL values, or null if the size of the range does not
+   * fit into a long.
+   */
   private static @Nullable KeyRange rangeOf(
       ColumnStore column, long stride, CancellationToken cancellation) {
     long least = Long.MAX_VALUE;
@@ -104,7 +111,7 @@ final class KeyCodes {
       }
     }
     if (least > most) {
-      return new KeyRange(0, -1, stride); // without values everything is outside of the range
+      return new KeyRange(0, -1, stride); // an empty range: every probe value is outside of it
     }
     long range = most - least;
     return range < 0 || range == Long.MAX_VALUE ? null : new KeyRange(least, range, stride);

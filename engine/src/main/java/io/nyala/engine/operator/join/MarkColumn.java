@@ -6,9 +6,9 @@ import java.util.Objects;
 
 /**
  * Computes the result column of a mark join: the three-valued result of IN. A row without a match
- * gives NULL instead of false if the result of some comparison is unknown. This is only possible if
- * the probe row has a NULL key, or for build rows with a NULL key. These few pairs are compared one
- * by one.
+ * gives NULL instead of false if the result of some comparison is unknown. A comparison can only be
+ * unknown if the probe row or the build row has a NULL key. These few pairs are compared one by
+ * one.
  */
 final class MarkColumn {
   private final OperatorContext context;
@@ -35,7 +35,7 @@ final class MarkColumn {
   }
 
   /**
-   * Finds unknown comparisons of the batch with the rows of a table.
+   * Flags the unmatched probe rows whose comparison with some row of the table is unknown (NULL).
    *
    * @param facts summary of all build rows, of which the table may contain only a part
    */

@@ -27,8 +27,8 @@ final class PairVerifier {
   }
 
   /**
-   * Moves the matching pairs to the front of both arrays. If the batch asks for it, the method also
-   * records rows for which only an unknown condition prevented a match.
+   * Moves the matching pairs to the front of both arrays. For a mark join, also flags the probe
+   * rows whose keys are equal but whose residual condition is NULL.
    *
    * @return the number of matches
    */

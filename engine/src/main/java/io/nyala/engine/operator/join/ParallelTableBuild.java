@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  *   table:  | rows of a part | rows of a part | rows of a part | …      second phase
  * </pre>
  *
- * <p>No two threads write to the same place. A part of the table is small enough for the
- * processor's cache, which makes up for the cost of sorting. Thread-safe.
+ * <p>No two threads write to the same array element. A part of the table is small enough for the
+ * processor's cache, which compensates for the cost of sorting. Thread-safe.
  */
 final class ParallelTableBuild {
   /**
-   * Smallest number of rows for which a parallel build is useful. One driver adds fewer rows to the
-   * table faster than the other drivers can start.
+   * Smallest number of rows for which a parallel build is useful. With fewer rows, a single driver
+   * finishes the table before the other drivers have started.
    */
   static final int MIN_ROWS = 1 << 16;
 
@@ -66,6 +66,8 @@ final class ParallelTableBuild {
   private CompletableFuture<Void> changed = new CompletableFuture<>();
 
   /**
+   * Prepares the build. No step runs until a driver calls {@link #runNextStep}.
+   *
    * @param table an {@linkplain JoinTable#createUnfilled unfilled} table
    * @param helpers number of drivers that may help
    */

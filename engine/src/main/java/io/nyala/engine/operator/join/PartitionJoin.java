@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the rows of one partition on disk. It loads as many build rows into a table as memory
- * allows, and joins all probe rows with the table. If build rows are left, it divides the partition
- * again. If that would not help, it repeats the pass with the next build rows (block nested loops).
- * Between passes it keeps one bit per probe row for the matches found so far. Not thread-safe.
+ * allows, and joins all probe rows with the table. If not all build rows fit, it splits the
+ * partition into smaller ones. If splitting would not help, it repeats the pass with the next build
+ * rows (block nested loops). Between passes it keeps one bit per probe row for the matches found so
+ * far. Not thread-safe.
  */
 final class PartitionJoin {
   private enum Step {
@@ -115,8 +116,8 @@ final class PartitionJoin {
   }
 
   /**
-   * Returns the bytes that are held apart from the table: batches read ahead from both files, and
-   * the bits per probe row.
+   * Returns the bytes that this object holds in addition to the table: batches read ahead from both
+   * files, and the bits per probe row.
    */
   private long fixedBytes() {
     return 2 * partition.build().largestBatchBytes()
@@ -163,7 +164,8 @@ final class PartitionJoin {
   }
 
   /**
-   * Loads build rows. Returns false if more of them have to be read first, else sets the next step.
+   * Loads build rows. Returns false if it must wait for the next batch from disk. Otherwise it
+   * advances {@link #step} and returns true.
    */
   private boolean load() {
     RowStore store = Objects.requireNonNull(rows);
@@ -274,8 +276,8 @@ final class PartitionJoin {
   }
 
   /**
-   * Returns the next rows. Returns null if none are available yet, or if the step has ended; the
-   * next step is set then.
+   * Returns the next result rows. Returns null if none are available yet, or if all probe rows have
+   * been read, in which case {@link #step} has advanced.
    */
   private @Nullable VectorBatch probe() {
     SpillReader reader = Objects.requireNonNull(probeReader);

@@ -6,9 +6,10 @@ import io.nyala.spi.vector.VectorBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the candidates of a probe batch in the table. It looks up the first candidate of all rows
- * at once, and then returns the candidates row by row. It can pause after any candidate. Without
- * equal keys the candidates come from a {@link RangeIndex}, or are all build rows.
+ * Finds, for each row of a probe batch, the build rows that may match it (its candidates). It looks
+ * up the first candidate of all rows at once, and then returns the candidates row by row. It can
+ * pause after any candidate. Without equality keys the candidates come from a {@link RangeIndex},
+ * or are all build rows.
  */
 final class ProbeBatch {
   private static final int BEFORE_FIRST_CANDIDATE = -2;
@@ -39,7 +40,10 @@ final class ProbeBatch {
   private int row;
   private int candidate = BEFORE_FIRST_CANDIDATE;
 
-  /** Whether all candidates of the current row that were seen so far had matched before. */
+  /**
+   * Whether every candidate visited so far for the current probe row had already matched another
+   * probe row.
+   */
   private boolean allMatched;
 
   ProbeBatch(VectorBatch batch, JoinTable table, JoinProperties shape) {
@@ -105,8 +109,9 @@ final class ProbeBatch {
 
   /**
    * Writes candidates, but skips build rows that have matched before. When all build rows of a key
-   * have matched, the first one is marked. So the cost of a key with many rows on both sides is
-   * proportional to the sum of these rows, not to their product.
+   * have matched, the head row of the key is marked, and later probe rows skip the key. The cost of
+   * a key with many rows on both sides is therefore proportional to the sum of these rows, not to
+   * their product.
    */
   private int nextUnmatchedCandidates(int[] positions, int[] buildRows, int limit) {
     int count = 0;

@@ -27,20 +27,20 @@ final class RangeIndex {
   private final RangeKeys keys;
 
   /**
-   * Whether the prefixes of the first column are its values. Only then can {@code <} and {@code >}
-   * exclude equal prefixes.
+   * Whether the sort prefixes of the first column are exact, so that equal prefixes mean equal
+   * values. Only then can {@code <} and {@code >} exclude equal prefixes.
    */
   private final boolean firstPrefixesAreExact;
 
   private final boolean secondPrefixesAreExact;
   private final long[] sortedPrefixes;
 
-  /** The build row at each place of the sorted order. */
+  /** The build row numbers, ordered by the first column. */
   private final int[] rows;
 
   /**
-   * The prefixes of the second column, followed by their maxima for each level. Empty without a
-   * second column.
+   * Level 0 contains the sort prefixes of the second column. Each higher level contains the maximum
+   * of every 16 elements of the level below. Empty without a second column.
    */
   private final long[][] maxima;
 
@@ -136,8 +136,8 @@ final class RangeIndex {
   }
 
   /**
-   * The candidates of a batch of probe rows. A <em>place</em> is a position in the sorted order of
-   * the index.
+   * The candidate build rows of a batch of probe rows. A candidate is identified by its index in
+   * the sorted order; {@link RangeIndex#rowAt} converts that index to a row number.
    */
   final class Candidates {
     private final int[] from;
@@ -181,12 +181,14 @@ final class RangeIndex {
       }
     }
 
-    /** Returns the first place for a probe row, or -1 if there is none. */
+    /** Returns the index of the first candidate for a probe row, or -1 if there is none. */
     int firstPlace(int position) {
       return findPlaceFrom(position, from[position]);
     }
 
-    /** Returns the next place for the same probe row, or -1 after the last one. */
+    /**
+     * Returns the index of the next candidate for the probe row, or -1 after the last candidate.
+     */
     int nextPlace(int position, int place) {
       return findPlaceFrom(position, place + 1);
     }
@@ -199,7 +201,8 @@ final class RangeIndex {
       long value = secondColumnMinimums[position];
       int place = first;
       while (place < last) {
-        // finds the largest group of rows from here on that contains no candidate
+        // Find the largest aligned group of rows that starts at this index and contains no
+        // candidate, and skip it.
         int level = 0;
         while (level < maxima.length
             && (place & ((1 << FANOUT_SHIFT * level) - 1)) == 0
@@ -216,8 +219,8 @@ final class RangeIndex {
   }
 
   /**
-   * Returns the first place whose prefix is at least {@code sought} or, if {@code above} is true,
-   * larger than it.
+   * Returns the first index whose prefix is at least {@code sought} or, if {@code above} is true,
+   * strictly larger.
    */
   private int binarySearch(long sought, boolean above) {
     int low = 0;
@@ -237,7 +240,7 @@ final class RangeIndex {
     return new Candidates(probe);
   }
 
-  /** Returns the build row at a place. */
+  /** Returns the number of the build row at an index of the sorted order. */
   int rowAt(int place) {
     return rows[place];
   }

@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparisons with which a {@link RangeIndex} finds build rows for a join without equal keys.
- * The index is sorted by one build column, whose limits select a range of rows. The limits of a
- * second column exclude rows within the range. For example, {@code a.x between b.low and b.high}
+ * The comparisons with which a {@link RangeIndex} finds build rows for a join without equality
+ * keys. The index is sorted by one build column, whose limits select a range of rows. The limits of
+ * a second column exclude rows within the range. For example, {@code a.x between b.low and b.high}
  * finds the few rows of {@code b} whose interval contains a value, and {@code b.x between a.low and
  * a.high} finds the rows of {@code b} within an interval.
  *
@@ -36,8 +36,8 @@ record RangeKeys(List<Limit> limits, List<Limit> secondLimits, boolean coversWho
   record Limit(int buildColumn, int probeColumn, boolean isLowerLimit, boolean strict) {}
 
   /**
-   * Returns null if the condition contains no suitable comparison, so that every build row is a
-   * candidate.
+   * Extracts the range comparisons from the join's condition. Returns null if the condition
+   * contains no suitable comparison, so that every build row is a candidate.
    */
   static @Nullable RangeKeys of(Join join) {
     Expression condition = join.residual().orElse(null);

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Copies build rows of frequent keys between the tasks of a join. It gives other tasks the rows of
- * a key of this task, and accepts such rows from them. Thread-safe.
+ * Handles data skew by copying the build rows of frequent keys between the tasks of a join. Exports
+ * the rows of this task's keys to other tasks, and imports the rows of other tasks' keys.
+ * Thread-safe.
  */
 public final class ReplicatedBuildRows {
   /** Largest number of build rows of one key that are copied to other tasks. */
@@ -32,6 +33,8 @@ public final class ReplicatedBuildRows {
   private final CancellationToken cancellation;
 
   /**
+   * Creates the replication endpoint of one join task.
+   *
    * @param memory account for the rows of other tasks; closed by its owner
    */
   public ReplicatedBuildRows(
@@ -46,8 +49,8 @@ public final class ReplicatedBuildRows {
   }
 
   /**
-   * Returns whether build rows may be copied to other tasks. They may if the join never emits build
-   * rows according to their match status.
+   * Returns whether the join kind permits copying build rows to other tasks. Joins that emit build
+   * rows according to their match status, and mark joins, do not permit it.
    */
   public static boolean isPossible(JoinKind kind) {
     return switch (kind) {

@@ -80,7 +80,7 @@ final class SpilledJoin implements AutoCloseable {
 
   /**
    * Writes the rows of all partitions that are still in memory, with their matched flags. Blocks,
-   * so call it on a spill thread. Nobody may change the table in the meantime.
+   * so call it on a spill thread. The table must not change during the call.
    */
   void writeAll(JoinTable table) {
     int[] numbers = new int[Math.min(table.size(), PartitionFiles.ROWS_PER_WRITE)];

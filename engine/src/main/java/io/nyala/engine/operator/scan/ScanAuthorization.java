@@ -25,8 +25,10 @@ public final class ScanAuthorization {
   }
 
   /**
-   * @throws NyalaException INVALID_DECISION if the access decision does not permit to write files
-   *     as this user
+   * Verifies the signed access decision of a write, if the write has one.
+   *
+   * @throws NyalaException INVALID_DECISION if the access decision does not permit writing files as
+   *     this user
    */
   public void require(WriteSpec write, QueryConstants constants) {
     if (write.decision().isEmpty()) {
@@ -45,6 +47,9 @@ public final class ScanAuthorization {
   }
 
   /**
+   * Verifies the signed access decision of a scan against the query, the user, the table and the
+   * columns.
+   *
    * @throws NyalaException INVALID_DECISION if the access decision does not cover the scan
    */
   public void require(TableScan scan, QueryConstants constants) {

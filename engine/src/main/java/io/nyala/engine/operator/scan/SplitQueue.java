@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * next split when it has finished the previous one.
  *
  * <p>When no split is left, the drivers request splits from tasks on other executors, until these
- * tasks have no unstarted splits either. Each driver requests one split at a time, because further
- * ones would only wait here. A task gives a split away only after a delay: its own executor is near
- * the data and may have the data in its cache.
+ * tasks have no unstarted splits either. Each driver requests one split at a time, because
+ * additional splits would only wait in this queue. A task gives a split away only after a delay:
+ * its own executor is near the data and may have the data in its cache.
  *
  * <p>Thread-safe.
  */
@@ -59,6 +59,8 @@ public final class SplitQueue {
   private CompletableFuture<Void> changed = new CompletableFuture<>();
 
   /**
+   * Creates a queue with the splits that were assigned to this task.
+   *
    * @param lenders tasks that may give splits to this task when it has none left
    */
   public SplitQueue(Collection<AssignedSplit> splits, Collection<Lender> lenders) {
@@ -95,8 +97,8 @@ public final class SplitQueue {
   }
 
   /**
-   * Returns the next split. Returns null if there is none now; {@link #isExhausted} tells whether
-   * there will be another one.
+   * Returns the next split. Returns null if there is none now; {@link #isExhausted} returns whether
+   * the scan has ended.
    *
    * @throws NyalaException if a split may have been lost on its way from another executor
    */
@@ -227,7 +229,7 @@ public final class SplitQueue {
     List<Borrower> toEnd = List.of();
     synchronized (this) {
       if (!borrowers.remove(borrower)) {
-        return; // answered already
+        return; // the request has already been answered
       }
       given = takeNearest(borrower);
       totalSplits--;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads splits from a shared queue, one after the other. It skips splits that runtime filters
- * exclude. While it reads a split, it may open the next one in advance, so that its first rows are
- * already on their way. It does so only after it has returned a first batch, if memory is plentiful
+ * exclude. While it reads a split, it may open the next one in advance, so that the I/O for both
+ * overlaps. It prefetches only after it has returned a first batch, and only if memory is plentiful
  * and every driver can still get another split. The scan was authorized when its factory was
  * created.
  */
@@ -48,7 +48,7 @@ public final class TableScanOperator implements SourceOperator {
   private @Nullable OpenSplit current;
   private @Nullable OpenSplit prefetched;
 
-  /** Whether the present split was opened in advance and has not returned any rows yet. */
+  /** Whether the current split was opened in advance and has not returned any rows yet. */
   private boolean openedInAdvance;
 
   private boolean hasReturnedRows;
@@ -145,8 +145,8 @@ public final class TableScanOperator implements SourceOperator {
   }
 
   /**
-   * Reads the next batch. If a split was opened in advance, a first failure may be due to the
-   * memory that the previous split still held, so the split is opened again.
+   * Reads the next batch. If a prefetched split fails with MEMORY_LIMIT before its first batch, it
+   * is opened again, because the previous split may have held the memory at that time.
    */
   private @Nullable VectorBatch poll(OpenSplit reading) {
     try {

@@ -4,9 +4,9 @@ import io.nyala.spi.session.CancellationToken;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stable sort of numbers. Each number has a row number that moves with it. Many numbers are
+ * A stable sort of numbers. Each number has a row number that moves with it. Large inputs are
  * sorted by radix sort, starting with the least significant byte; bytes that are equal in all
- * numbers are skipped. Few numbers are sorted by merging.
+ * numbers are skipped. Small inputs are sorted by merge sort.
  */
 public final class NumberSort {
   /** Count of numbers below which merging is faster. */
@@ -39,7 +39,10 @@ public final class NumberSort {
     this.cancellation = cancellation;
   }
 
-  /** Returns an array of the same length that the caller may use between two sorts. */
+  /**
+   * Returns a scratch array as long as the numbers. The caller may use it between two sorts; each
+   * sort overwrites it.
+   */
   long[] spareNumbers() {
     return spareNumbers;
   }
@@ -95,7 +98,8 @@ public final class NumberSort {
       int from,
       int end,
       int shift) {
-    int sign = shift + Byte.SIZE == Long.SIZE ? 1 << Byte.SIZE - 1 : 0; // negatives first
+    // flips the sign bit in the top byte, so that negative numbers come first
+    int sign = shift + Byte.SIZE == Long.SIZE ? 1 << Byte.SIZE - 1 : 0;
     int[] places = new int[BYTE_MASK + 2];
     for (int i = from; i < end; i++) {
       places[((int) (source[i] >>> shift) & BYTE_MASK ^ sign) + 1]++;

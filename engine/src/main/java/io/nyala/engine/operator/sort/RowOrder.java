@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * The order of rows by their sort keys. {@link RowSort} sorts many rows. To compare single rows
- * quickly, the first sort key is also expressed as a number, the {@code prefix}. It decides most
- * comparisons without reading the values.
+ * quickly, the first sort key is also expressed as a number, the {@code prefix}. The prefix decides
+ * most comparisons without reading the values.
  */
 public final class RowOrder {
   private final int[] columns;

@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /**
  * Sorts rows by normalized keys. Each row gets a number of 63 bits that contains as many sort keys
- * as fit. A key takes as many bits as the range of its present values needs. Descending keys are
+ * as fit. A key takes as many bits as the range of its actual values needs. Descending keys are
  * inverted, and NULL becomes the first or the last value. Rows with equal numbers are sorted again
  * in the same way by the remaining keys.
  */
@@ -19,8 +19,9 @@ final class RowSort {
   private static final int MIN_ROWS_FOR_NORMALIZED_KEYS = 12;
 
   /**
-   * Number of times that equal rows are sorted again before they are compared pair by pair. Without
-   * this limit, long texts with a common start would be sorted again very often.
+   * Maximum number of times that rows with equal numbers are sorted again before they are compared
+   * pair by pair. Without this limit, long strings with a common prefix would cause a very deep
+   * recursion.
    */
   private static final int MAX_DEPTH = 50;
 
@@ -32,7 +33,9 @@ final class RowSort {
   private final NumberSort numberSort;
 
   /**
-   * @param sortedRows row numbers, which are put in order
+   * Prepares a sort.
+   *
+   * @param sortedRows the row numbers to sort; sorted in place
    */
   RowSort(RowStore rows, RowOrder order, int[] sortedRows, CancellationToken cancellation) {
     this.rows = rows;
@@ -48,7 +51,7 @@ final class RowSort {
     sort(0, sortedRows.length, 0, 0);
   }
 
-  /** Sorts a part of the rows. Their keys before {@code key} are equal. */
+  /** Sorts a range of rows that are equal in all sort keys before index {@code key}. */
   private void sort(int from, int end, int key, int depth) {
     if (end - from < MIN_ROWS_FOR_NORMALIZED_KEYS || depth == MAX_DEPTH) {
       sortByComparison(from, end, key);
@@ -77,10 +80,10 @@ final class RowSort {
   }
 
   /**
-   * Computes the numbers of the rows.
+   * Computes the normalized key of each row into {@link #numbers}.
    *
-   * @return the first key that the numbers do not decide, or a negative number if they decide
-   *     nothing
+   * @return the index of the first sort key that the numbers do not represent completely, or -1 if
+   *     not even the first key can be normalized
    */
   private int computeNormalizedKeys(int from, int end, int firstKey) {
     long[] values = numberSort.spareNumbers();
@@ -126,14 +129,15 @@ final class RowSort {
   }
 
   /**
-   * The range of a column's values. The <em>place</em> of a value is its distance from the smallest
-   * value, without the common low bits.
+   * The range of a column's values. The <em>code</em> of a value is its difference from the
+   * smallest value, shifted right by {@code shift} bits.
    *
-   * @param minValue the value of place 0
-   * @param shift number of low bits that all values have in common
-   * @param lastPlace the last place, not counting the place of NULL
-   * @param hasNulls whether NULL has a place, too
-   * @param isLossy whether two different values may share a place
+   * @param minValue the smallest value, which has code 0
+   * @param shift number of low bits that are dropped, normally because all values have them in
+   *     common
+   * @param lastPlace the largest code, not counting the code of NULL
+   * @param hasNulls whether NULL needs an additional code
+   * @param isLossy whether two different values can have the same code
    */
   private record ValueRange(
       long minValue, int shift, long lastPlace, boolean hasNulls, boolean isLossy) {

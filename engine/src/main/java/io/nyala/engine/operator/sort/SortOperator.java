@@ -58,8 +58,8 @@ public final class SortOperator extends SpillingOperator {
     }
     DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
     int size = store.size() + batch.size();
-    // the sort order is charged together with the rows, so that rows can be sorted when memory is
-    // short
+    // Also reserve the memory for sorting now, so that the rows can still be sorted and spilled
+    // when memory is short.
     if (!reserve(
         store.bytes() + store.growthBytes(columns, batch.size()) + RowOrder.sortBytes(size))) {
       return false;
@@ -114,20 +114,20 @@ public final class SortOperator extends SpillingOperator {
     if (runs.isEmpty()) {
       sortedRows = order.sort(store, context.cancellation());
     } else if (store.size() > 0) {
-      var unused = startRevoke(); // calls this method again when the write has ended
+      var unused = startRevoke(); // onInputEnded() is called again after the write
     } else {
       mergeRuns();
     }
   }
 
   /**
-   * Starts a merge. If it can take all runs, it is the last merge. Otherwise it combines the oldest
-   * runs into a longer one.
+   * Starts a merge. If all runs can be merged at once, this is the final merge. Otherwise the
+   * oldest runs are merged into one longer run.
    */
   private void mergeRuns() {
     long largest = runs.stream().mapToLong(SpillFile::largestBatchBytes).max().orElse(1);
-    // per run: two blocks read ahead, two blocks that are being merged or have been, and a copy of
-    // one block
+    // Each run needs five blocks: two that are read ahead, two in the merger, and one for a copy.
+    // The merge uses at most a quarter of the memory limit.
     long affordable = context.memory().effectiveLimit() / 4 / Math.max(1, 5 * largest);
     int fanIn = (int) Math.max(2, Math.min(MAX_FAN_IN, affordable));
     List<SpillFile> merged = runs.subList(0, Math.min(fanIn, runs.size()));
@@ -198,7 +198,7 @@ public final class SortOperator extends SpillingOperator {
     long held = store.bytes() + 4L * inOrder.length;
     context.memory().set(held + store.gatheredBytes(part, part.length));
     VectorBatch batch = store.gather(part, part.length);
-    context.memory().set(held); // the driver charges the batch
+    context.memory().set(held); // the driver accounts for the returned batch
     return batch;
   }
 

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges sorted streams with a tree of losers (Knuth, "The Art of Computer Programming", vol. 3,
  * 5.4.1). Each inner node stores the stream that lost the comparison there, so that the next row
- * costs one comparison per level. Equal rows are returned in the order of their streams. Charges
- * the operator's account. Not thread-safe.
+ * costs one comparison per level. Equal rows are returned in the order of their streams. Memory is
+ * charged to the operator's account. Not thread-safe.
  */
 final class StreamMerger {
   private static final int NONE = -1;
 
-  /** A stream, and the range of row numbers that its present rows have in {@link #rows}. */
+  /** A stream, and the range of row numbers that its buffered rows have in {@link #rows}. */
   private static final class InputStreamState {
     private final SortedStream source;
     private int next;
@@ -61,8 +61,9 @@ final class StreamMerger {
   private final int[] losers;
 
   /**
-   * @param readAheadBytes bytes that the streams hold apart from the batches that they have
-   *     returned
+   * Creates a merger.
+   *
+   * @param readAheadBytes memory that the streams use for batches that they have read ahead
    */
   StreamMerger(
       OperatorContext context,
@@ -95,7 +96,7 @@ final class StreamMerger {
     outputPosition += part.length;
     charge(rows.gatheredBytes(part, part.length));
     VectorBatch batch = rows.gather(part, part.length);
-    charge(0); // the driver charges the batch
+    charge(0); // the driver accounts for the returned batch
     return batch;
   }
 
@@ -150,8 +151,8 @@ final class StreamMerger {
   }
 
   /**
-   * Takes the next batch of a stream or records its end. Returns false if the stream has neither
-   * yet.
+   * Takes the next batch of a stream or records its end. Returns false if the stream has not ended
+   * but has no batch available yet.
    */
   private boolean pollStream(InputStreamState stream) {
     VectorBatch batch = stream.source.poll();
@@ -168,7 +169,9 @@ final class StreamMerger {
   }
 
   /**
-   * @param others bytes that are held apart from the rows
+   * Appends a batch of a stream to {@link #rows}.
+   *
+   * @param others bytes to keep reserved in addition to the stored rows
    */
   private void append(InputStreamState stream, VectorBatch batch, long others) {
     int count = batch.size();

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the first N rows in sorted order. It collects up to about 2 N rows and then drops all but
- * the first N. From then on it only accepts rows that come before the last row kept.
+ * the first N. From then on it only accepts rows that come before the Nth row found so far (the
+ * cutoff).
  */
 public final class TopNOperator implements Operator {
-  /** Largest N for this operator. For larger ones a sort is better, because it can spill. */
+  /** Largest N for this operator. A larger N requires a full sort, which can spill. */
   public static final long MAX_ROWS = 100_000;
 
   private final OperatorContext context;
@@ -83,7 +84,7 @@ public final class TopNOperator implements Operator {
   }
 
   /**
-   * Finds the rows that come before the last row kept. Writes their positions and returns their
+   * Finds the rows that come before the cutoff row. Writes their positions and returns their
    * number.
    */
   private int findRowsBeforeCutoff(
@@ -147,7 +148,7 @@ public final class TopNOperator implements Operator {
     long held = store.bytes() + 4L * inOrder.length;
     context.memory().set(held + store.gatheredBytes(part, part.length));
     VectorBatch batch = store.gather(part, part.length);
-    context.memory().set(held); // the driver charges the batch
+    context.memory().set(held); // the driver accounts for the returned batch
     return batch;
   }
 

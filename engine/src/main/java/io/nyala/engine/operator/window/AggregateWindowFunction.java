@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An aggregate over window frames. If a long partition is not completely in memory, the missing
  * rows are represented by partial results. One partial result covers all rows that have been
- * dropped. For the rows still to come there is one partial result per block. It covers the rows
- * from the start of the block to the end of the frames that reach it.
+ * dropped. The upcoming rows are on disk in blocks, with one partial result per block. That result
+ * covers the rows from the start of the block to the end of the frames that extend into the block.
  */
 final class AggregateWindowFunction extends FrameFunction {
   private final CancellationToken cancellation;
@@ -102,7 +102,7 @@ final class AggregateWindowFunction extends FrameFunction {
 
     @Override
     public long bytes() {
-      return 0; // counted by the function
+      return 0; // the enclosing function accounts for the value
     }
   }
 

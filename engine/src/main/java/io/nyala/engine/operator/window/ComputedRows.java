@@ -65,7 +65,8 @@ final class ComputedRows {
       WindowResult result = results.get(i);
       long before = result.bytes();
       columns[input.length + i] = result.values(next, count);
-      slice.chargePermanently(result.bytes() - before); // the driver charges the batch
+      // the driver accounts for the returned batch
+      slice.chargePermanently(result.bytes() - before);
     }
     next += count;
     return new VectorBatch(count, columns);

@@ -13,14 +13,14 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes aggregates over the distinct values in window frames. Of several rows with the same
- * values only one is counted.
+ * Computes aggregates over the distinct values in window frames. Among rows with equal arguments,
+ * only one row is aggregated.
  *
  * <ul>
- *   <li>If all frames begin at the start of the partition, the first such row of the partition is
- *       counted. An ordinary aggregation over these rows gives the result.
- *   <li>If all frames end at the end of the partition, the last such row is counted in the same
- *       way.
+ *   <li>If all frames begin at the start of the partition, the first occurrence of each value in
+ *       the partition is aggregated. An ordinary aggregation over these rows gives the result.
+ *   <li>If all frames end at the end of the partition, the last occurrence of each value is
+ *       aggregated instead.
  *   <li>If both ends of the frames move, {@link SlidingFrames} computes the result.
  * </ul>
  */
@@ -38,7 +38,9 @@ final class DistinctAggregation {
   }
 
   /**
-   * @param frame the frames; null for whole partitions
+   * Computes the aggregate for every position.
+   *
+   * @param frame the frame of each position; null if each frame is the whole partition
    */
   WindowResult compute(@Nullable FrameBounds frame) {
     int[] previous = previousOccurrences();
@@ -116,10 +118,11 @@ final class DistinctAggregation {
    * frame. The ring is the lowest level of a binary tree of partial results, whose root is the
    * result. Each row enters and leaves the ring at most once.
    *
-   * <p>All changes of the ring are determined first. Then the tree is computed level by level, for
-   * all changes at once. State t of a level is the state of the changed node directly after change
-   * t, merged from the newest states of the two nodes below it. This takes memory for the changes
-   * on two levels, and time for the changes on all levels.
+   * <p>A change is a row entering or leaving the ring. All changes are determined first. Then the
+   * tree is computed level by level, for all changes at once. State t of a level is the state of
+   * the changed node directly after change t, merged from the newest states of the two nodes below
+   * it. Only two levels are in memory at a time. The time is proportional to the number of changes
+   * times the number of levels.
    */
   private final class SlidingFrames {
     private final FrameBounds frame;
@@ -128,15 +131,18 @@ final class DistinctAggregation {
     private final int ringSize;
 
     /**
-     * The changes, numbered from 1. Change t puts row {@code changedRow[t]}, or NONE, into place
-     * {@code changedPlace[t]} of the ring.
+     * The changes, numbered from 1. Change t puts row {@code changedRow[t]}, or NONE, into slot
+     * {@code changedSlot[t]} of the ring.
      */
     private final int[] changedRow;
 
     private final int[] changedPlace;
     private int changeCount;
 
-    /** Per position, the last change before its frame was complete. */
+    /**
+     * For each position, the number of the change after which the ring contains exactly that
+     * position's frame.
+     */
     private final int[] lastChangeByPosition;
 
     SlidingFrames(int[] previous, FrameBounds frame) {
@@ -271,6 +277,8 @@ final class DistinctAggregation {
   }
 
   /**
+   * The results of sliding frames, taken from the states of the tree's root.
+   *
    * @param stateByPosition for each position, the number of the state that is its result; never
    *     decreases
    */

@@ -29,8 +29,10 @@ final class FrameAggregation {
   private final long otherBytes;
 
   /**
+   * Creates an aggregation over the given rows.
+   *
    * @param includedRows positions whose rows are aggregated; null for all
-   * @param otherBytes bytes that are held apart from this object
+   * @param otherBytes bytes that the caller holds, which are added to every memory reservation
    */
   FrameAggregation(
       SortedRows rows,
@@ -74,6 +76,8 @@ final class FrameAggregation {
     private @Nullable FlatVector cachedResult;
 
     /**
+     * Creates the result.
+     *
      * @param partitions for each position, the number of its partition
      */
     PerPartitionResult(Accumulator results, int[] partitions) {
@@ -111,7 +115,7 @@ final class FrameAggregation {
     return rows.decodeColumns(call.arguments(), from, count);
   }
 
-  /** Adds each row to its group, except rows that are not counted. */
+  /** Adds each row to its group, except rows that are not in {@link #includedRows}. */
   private void addRows(
       Accumulator target, int[] groups, int from, int count, int groupCount, long held) {
     DecodedColumn[] arguments = arguments(from, count);
@@ -131,7 +135,8 @@ final class FrameAggregation {
   }
 
   /**
-   * Partial results of rows that are part of the frames but not in memory. Null if there are none.
+   * Partial results of rows that are part of the frames but not in memory. Each component is null
+   * if there are no such rows.
    *
    * @param before partial result of the rows before the first one in memory; it belongs to all
    *     frames

@@ -5,13 +5,15 @@ import io.nyala.spi.plan.WindowFrame;
 import io.nyala.spi.plan.WindowFrame.BoundKind;
 
 /**
- * A window function over the rows of a frame. For a long partition these rows must be in memory:
+ * A window function over the rows of a frame. If a partition is too long to be in memory as a
+ * whole, the function needs the following rows in memory:
  *
  * <ul>
  *   <li>the rows from the start of the frame to the current row, unless all frames start with the
  *       partition
  *   <li>the rows up to the end of the frame, unless the frame ends with the partition or with the
- *       current row's peers, and the function has previewed the upcoming rows
+ *       current row's peers (rows with equal order keys), and the function has previewed the
+ *       upcoming rows
  * </ul>
  */
 abstract class FrameFunction extends WindowFunction {

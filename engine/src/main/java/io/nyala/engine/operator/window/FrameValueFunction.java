@@ -19,7 +19,10 @@ final class FrameValueFunction extends FrameFunction {
   private final DataType type;
   private final boolean isLastValue;
 
-  /** The value from the rows that have been dropped, or null if they have none. */
+  /**
+   * The first or last qualifying value among the rows that have been dropped from memory, or null
+   * if there is none.
+   */
   private @Nullable Vector droppedRowsValue;
 
   /**
@@ -102,7 +105,10 @@ final class FrameValueFunction extends FrameFunction {
     return found;
   }
 
-  /** Returns which of the rows of a store provides the value, or NONE. */
+  /**
+   * Returns the first qualifying row of the range for first_value and the last qualifying row for
+   * last_value, or NONE if no row qualifies.
+   */
   private int chooseRow(ColumnStore store, int from, int end) {
     for (int i = 0; i < end - from; i++) {
       int row = isLastValue ? end - 1 - i : from + i;

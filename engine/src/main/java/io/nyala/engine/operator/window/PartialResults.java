@@ -24,6 +24,8 @@ final class PartialResults {
   private final LongConsumer reserve;
 
   /**
+   * Creates a helper for one window call.
+   *
    * @param reserve receives the number of bytes that the function will hold, before it allocates
    *     them
    */
@@ -51,7 +53,7 @@ final class PartialResults {
   /**
    * Adds rows to groups.
    *
-   * @param others bytes that are held apart from the target
+   * @param others bytes to keep reserved in addition to the size of the target
    */
   void add(
       Accumulator target,

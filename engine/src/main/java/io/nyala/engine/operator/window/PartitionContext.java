@@ -1,23 +1,21 @@
 package io.nyala.engine.operator.window;
 
 /**
- * Describes the rest of a window partition when only some consecutive rows are in memory. A
- * <em>place</em> is the number of a row in its partition, from 0. Peers are rows with equal order
- * keys.
+ * Describes the rest of a window partition when only some consecutive rows are in memory. Indexes
+ * count the rows of the partition from 0. Peers are rows with equal order keys.
  *
- * @param rowsBefore number of rows before the first one in memory
- * @param firstPeerPlace place of the first peer of that row
- * @param peerGroupsBefore number of peer groups before the group of that row
- * @param size number of rows in the partition; {@link #UNKNOWN} if not all of them have been
- *     counted
- * @param peersEndPlace place after the last peer of the last row in memory; {@link #UNKNOWN} if all
+ * @param rowsBefore number of rows before the first row in memory
+ * @param firstPeerPlace index of the first peer of the first row in memory
+ * @param peerGroupsBefore number of peer groups before the group of the first row in memory
+ * @param size number of rows in the partition; {@link #UNKNOWN} if they have not all been counted
+ * @param peersEndPlace index after the last peer of the last row in memory; {@link #UNKNOWN} if all
  *     its known peers are in memory
  */
 record PartitionContext(
     long rowsBefore, long firstPeerPlace, long peerGroupsBefore, long size, long peersEndPlace) {
   static final long UNKNOWN = -1;
 
-  /** For rows that form whole partitions. */
+  /** The context of rows that form whole partitions, so that no rows exist outside of memory. */
   static final PartitionContext NONE = new PartitionContext(0, 0, 0, UNKNOWN, UNKNOWN);
 
   /**

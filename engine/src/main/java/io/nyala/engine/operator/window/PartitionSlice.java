@@ -10,7 +10,10 @@ import java.util.Map;
  * part of a long one. Charges the memory that is held for them to the operator's account.
  */
 final class PartitionSlice {
-  /** No information about later rows is available, or there are none. */
+  /**
+   * The value of {@link #nextBlock} if the later rows have not been previewed, or if there are
+   * none.
+   */
   static final int NO_BLOCK = -1;
 
   private final OperatorContext context;
@@ -22,9 +25,11 @@ final class PartitionSlice {
   private long reservedBytes;
 
   /**
+   * Creates a slice.
+   *
    * @param endsPartition whether the partition ends with these rows
    * @param nextBlock the {@linkplain WindowFunction#preview block} with which the partition
-   *     continues, if the functions have looked at the later rows; else {@link #NO_BLOCK}
+   *     continues, if the functions have previewed the later rows; otherwise {@link #NO_BLOCK}
    * @param nextBlockStartsWithPeers whether this block begins with peers of the last row
    * @param reservedBytes bytes that are charged to the account already
    */

@@ -3,8 +3,8 @@ package io.nyala.engine.operator.window;
 import io.nyala.spi.plan.WindowCall;
 
 /**
- * A window function that depends on the place of a row in its partition, and in some cases on the
- * size of the partition.
+ * A window function that depends on the position of a row in its partition, and in some cases on
+ * the size of the partition.
  */
 final class RankingFunction extends WindowFunction {
   private final WindowCall call;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.IntToLongFunction;
 
-/** Computes the window functions that depend on the place of a row in its partition. */
+/** Computes the window functions that depend on the position of a row in its partition. */
 final class RankingFunctions {
   private RankingFunctions() {}
 

@@ -7,8 +7,9 @@ import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Results of a window function that are values of a column in other rows. These rows are in memory,
- * except for up to two: one that has been dropped and one that is still to come.
+ * Results of a window function that are values of a column in other rows. The source rows are in
+ * memory, with at most two exceptions: one row that has already been dropped from memory, and one
+ * row that has not been read yet.
  */
 final class RowValueResult implements WindowResult {
   /** There is no such row; the result is NULL. */
@@ -17,7 +18,7 @@ final class RowValueResult implements WindowResult {
   /** The value comes from a row that has been dropped. */
   static final int DROPPED_ROW = -2;
 
-  /** The value comes from a row that is still to come. */
+  /** The value comes from a row that has not been read yet. */
   static final int UPCOMING_ROW = -3;
 
   private final SortedRows rows;
@@ -28,6 +29,8 @@ final class RowValueResult implements WindowResult {
   private final @Nullable Vector upcomingRowValue;
 
   /**
+   * Creates a result whose source rows are all in memory.
+   *
    * @param sourceRows for each position, a row number of the store or {@link #NONE}
    */
   RowValueResult(SortedRows rows, int column, DataType type, int[] sourceRows) {
@@ -35,9 +38,12 @@ final class RowValueResult implements WindowResult {
   }
 
   /**
-   * @param sourceRows may also contain {@link #DROPPED_ROW} and {@link #UPCOMING_ROW}
+   * Creates a result that can also use values of rows outside of memory.
+   *
+   * @param sourceRows for each position, a row number of the store, {@link #NONE}, {@link
+   *     #DROPPED_ROW} or {@link #UPCOMING_ROW}
    * @param droppedRowValue the value of the row that has been dropped
-   * @param upcomingRowValue the value of the row that is still to come
+   * @param upcomingRowValue the value of the row that has not been read yet
    */
   RowValueResult(
       SortedRows rows,

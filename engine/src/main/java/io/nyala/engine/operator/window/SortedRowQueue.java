@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A queue of sorted rows. Rows are added at the end and removed from the front. They are charged to
- * an account.
+ * A queue of sorted rows. Rows are added at the end and removed from the front. Their memory is
+ * charged to the operator's account.
  */
 final class SortedRowQueue {
   private final OperatorContext context;
@@ -32,7 +32,7 @@ final class SortedRowQueue {
   /**
    * Adds the first rows of a batch.
    *
-   * @param others bytes that are charged to the account apart from the rows
+   * @param others bytes to keep reserved in addition to the rows
    */
   void append(DecodedColumn[] columns, int count, long others) {
     context.memory().set(others + store.bytes() + store.growthBytes(columns, count));
@@ -68,7 +68,10 @@ final class SortedRowQueue {
     return taken;
   }
 
-  /** Replaces the store by rows that another queue has given up, and charges their memory. */
+  /**
+   * Replaces the store with rows that {@link #takeAll} returned from another queue, and reserves
+   * their memory.
+   */
   void adopt(RowStore rows) {
     store = rows;
     context.memory().set(rows.bytes());

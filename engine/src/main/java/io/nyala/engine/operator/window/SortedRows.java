@@ -34,7 +34,7 @@ record SortedRows(
    * Creates the view for the first rows of a store, which must be sorted already.
    *
    * @param size number of rows
-   * @param around what is known of the rest of the partition, if it is not complete
+   * @param around describes the rest of the partition if the rows are only a part of it
    */
   static SortedRows of(
       RowStore rows,
@@ -90,7 +90,10 @@ record SortedRows(
     return partitionContext.rowsBefore() + position - partitionStart[position];
   }
 
-  /** Returns the place of the first peer of a row. */
+  /**
+   * Returns the index, within the partition, of the row's first peer. Peers are rows with equal
+   * order keys.
+   */
   long firstPeerPlace(int position) {
     int first = peerStart[position];
     return first == 0
@@ -98,7 +101,7 @@ record SortedRows(
         : partitionContext.rowsBefore() + first - partitionStart[position];
   }
 
-  /** Returns the place after the last peer of a row. */
+  /** Returns the index, within the partition, of the row that follows the row's last peer. */
   long peersEndPlace(int position) {
     int end = peerEnd[position];
     return end == size() && partitionContext.peersEndPlace() != PartitionContext.UNKNOWN

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * them.
  *
  * <p>Some results depend on all later rows, for example ntile or a total, so that rows must be
- * collected. If memory becomes short, the rows are written to disk. The functions preview the rows
- * during the write. They therefore do not need all rows in memory when the rows are read back and
- * the results are computed.
+ * collected. If memory becomes short, the rows are written to disk. During the write, each function
+ * reads the rows once and keeps a summary (the preview). The functions therefore do not need all
+ * rows in memory when the rows are read back and the results are computed.
  *
  * <p>Not thread-safe.
  */
@@ -86,6 +86,8 @@ final class StreamedPartition {
   private final BitSet peerOnlyBlocks = new BitSet();
 
   /**
+   * Creates a partition that takes over its first rows.
+   *
    * @param operator context of the window operator
    * @param first first rows of the partition
    * @param chunkBytes size of the buffered rows, in bytes, at which results are computed
@@ -142,7 +144,7 @@ final class StreamedPartition {
   /**
    * Adds the leading rows of a batch that belong to the partition.
    *
-   * @return their number; the partition has ended if it is smaller than the batch
+   * @return the number of rows added; if this is less than the batch size, the partition has ended
    */
   int add(VectorBatch batch) {
     DecodedColumn[] columns = DecodedColumn.of(batch, rows.allColumns());
@@ -179,7 +181,7 @@ final class StreamedPartition {
     return SortedRows.bytes(size) + (long) BYTES_PER_ROW_AND_FUNCTION * functions.size() * size;
   }
 
-  /** Returns the bytes that are held apart from the rows. */
+  /** Returns the memory of the functions, the block index and the read-ahead buffers. */
   private long overheadBytes() {
     SpillFile source = reader == null ? null : file;
     return functions.stream().mapToLong(WindowFunction::bytes).sum()
@@ -310,7 +312,9 @@ final class StreamedPartition {
     PartitionSlice slice = createSlice();
     int known = slice.rows().size();
     if (!slice.isEndOfPartition()) {
-      known--; // keeps one row, because the state of the dropped rows refers to the row after them
+      // Keep the last row in memory, because the context of the dropped rows is derived from the
+      // row that follows them.
+      known--;
       for (WindowFunction function : functions) {
         known = Math.min(known, function.countComputablePositions(slice));
       }
@@ -351,7 +355,10 @@ final class StreamedPartition {
         held);
   }
 
-  /** Returns the place in the partition at which a block begins, or at which the last one ends. */
+  /**
+   * Returns the index, within the partition, of a block's first row. For the block after the last
+   * one, returns the index after the last written row.
+   */
   private long firstRowOfBlock(int block) {
     return firstWrittenPlace + (block < blocksWritten ? blockStarts.get(block) : rowsWritten);
   }

@@ -8,9 +8,9 @@ import java.util.function.LongConsumer;
 
 /**
  * A window function. It computes results for whole partitions at once, or for a long partition in
- * several slices. In the second case it is told which rows {@linkplain #dropRows are dropped}, and
- * keeps what later results need from them. It may also {@linkplain #preview look} at all later rows
- * before the computation begins. Not thread-safe.
+ * several slices. For a long partition, the function is notified before rows {@linkplain #dropRows
+ * are dropped} from memory, and keeps a summary of them for later results. The function may also
+ * {@linkplain #preview preview} all later rows before the computation begins. Not thread-safe.
  */
 abstract class WindowFunction {
   static WindowFunction of(WindowCall call, CancellationToken cancellation) {
@@ -27,8 +27,8 @@ abstract class WindowFunction {
   }
 
   /**
-   * Returns the number of positions, counted from 0, whose results do not depend on rows still to
-   * come.
+   * Returns the number of positions, counted from 0, whose results do not depend on rows that have
+   * not been read yet.
    */
   abstract int countComputablePositions(PartitionSlice slice);
 
@@ -47,8 +47,8 @@ abstract class WindowFunction {
   }
 
   /**
-   * Notifies the function that the first {@code count} rows of the slice are dropped. All of them
-   * lie before {@link #firstNeededPosition}.
+   * Notifies the function that the first {@code count} rows of the slice are dropped. All of these
+   * rows precede {@link #firstNeededPosition}.
    */
   void dropRows(PartitionSlice slice, int count) {}
 
@@ -70,7 +70,7 @@ abstract class WindowFunction {
   /**
    * Tells the function that it has seen all blocks.
    *
-   * @param peersGoOn blocks that consist only of peers of the row before them
+   * @param peersGoOn the blocks whose rows all have the same order keys as the row before the block
    */
   void onPreviewEnded(int blocks, BitSet peersGoOn, LongConsumer reserve) {}
 

@@ -38,7 +38,10 @@ public final class WindowOperator implements Operator {
   /** Rows of the next partitions. The last partition may be incomplete. */
   private final SortedRowQueue rows;
 
-  /** The partition to finish before {@link #rows}, if it is a long one. */
+  /**
+   * The current partition if it is too long to be processed at once, otherwise null. It is finished
+   * before {@link #rows} are processed.
+   */
   private @Nullable StreamedPartition partition;
 
   private @Nullable ComputedRows computed;
@@ -125,7 +128,10 @@ public final class WindowOperator implements Operator {
     return null;
   }
 
-  /** Continues after the last batch of the computed rows. */
+  /**
+   * Drops rows that are no longer needed, after the last batch of the computed rows has been
+   * returned.
+   */
   private void onComputedRowsEmitted(ComputedRows ready, @Nullable StreamedPartition current) {
     if (current == null) {
       rows.dropFirst(ready.end(), ready.slice().reservedBytes());

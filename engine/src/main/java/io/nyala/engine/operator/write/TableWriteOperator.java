@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes rows to a sink. When all rows are durable, it emits the encoded {@link SinkReport}. */
 public final class TableWriteOperator implements Operator {
-  /** Name of the fault point that is passed for every batch that is written. */
+  /** Name of the fault injection point that each written batch triggers. */
   public static final String WRITE_FAULT = "task.write";
 
   private static final int BATCH_BYTES = 128 << 10;

@@ -33,8 +33,10 @@ final class AggregateEvaluator implements Evaluator {
   private @Nullable AggregationBuffer groupBuffer;
 
   /**
-   * @param kind with {@link UserFunctionKind#EMPTY_AGGREGATE}, each row requests the value for a
-   *     group without rows
+   * Initializes the function for complete aggregation.
+   *
+   * @param kind the kind of aggregate; with {@link UserFunctionKind#EMPTY_AGGREGATE}, each row
+   *     requests the value for a group without rows
    */
   AggregateEvaluator(GenericUDAFEvaluator function, CallArguments arguments, UserFunctionKind kind)
       throws HiveException {
@@ -79,8 +81,8 @@ final class AggregateEvaluator implements Evaluator {
   }
 
   /**
-   * Returns whether a row is counted. With DISTINCT, only the first of several rows with equal
-   * arguments is counted. The arguments of a group are kept for this comparison.
+   * Returns whether a row is passed to the function. With DISTINCT, only the first of several rows
+   * with equal arguments is passed, so the arguments of the current group are kept for comparison.
    */
   private boolean isCounted(int row) {
     if (signature.kind() != UserFunctionKind.DISTINCT_AGGREGATE) {

@@ -83,7 +83,9 @@ abstract class ArgumentColumn {
   }
 
   /**
-   * @param zone time zone of the session, in which functions see timestamps
+   * Creates the column for an argument of the given type.
+   *
+   * @param zone time zone of the session, in which timestamps are passed to functions
    */
   static ArgumentColumn of(DataType type, ZoneId zone) throws UDFArgumentException {
     return switch (type.kind()) {
@@ -125,7 +127,7 @@ abstract class ArgumentColumn {
               type,
               (v, row) -> {
                 throw new IllegalStateException(
-                    "Cannot pass to a function a value of type " + type.hiveName());
+                    "A value of type " + type.hiveName() + " cannot be passed to a function");
               });
     };
   }

@@ -42,7 +42,10 @@ import org.apache.hadoop.io.LongWritable;
 import org.apache.hadoop.io.Text;
 import org.jspecify.annotations.Nullable;
 
-/** The arguments of one call. They are constants, which are known from the start, or columns. */
+/**
+ * The arguments of one function call. Each argument is either a constant, or a column whose values
+ * arrive with each batch.
+ */
 final class CallArguments {
   private final ObjectInspector[] inspectors;
   private final @Nullable Object[] values;
@@ -51,6 +54,8 @@ final class CallArguments {
   private record ColumnArgument(int argument, DataType type, ArgumentColumn values) {}
 
   /**
+   * Creates Hive's object inspectors for the arguments.
+   *
    * @param arguments literals, and references to columns that are sent with each batch in this
    *     order
    * @param zone time zone of the session
@@ -89,14 +94,14 @@ final class CallArguments {
     }
   }
 
-  /** Uses the fields of structs as arguments, one field for each argument. */
+  /** Sets the argument columns from the fields of a struct vector. Field i provides argument i. */
   void set(List<Vector> fields) {
     for (ColumnArgument column : columns) {
       column.values.set((FlatVector) fields.get(column.argument));
     }
   }
 
-  /** Returns the arguments of a row. The array and its objects are the same for all rows. */
+  /** Returns the arguments of a row. The array and its objects are reused for every row. */
   @Nullable Object[] row(int row) {
     for (ColumnArgument column : columns) {
       values[column.argument] = column.values.get(row);
@@ -146,7 +151,7 @@ final class CallArguments {
       }
       default ->
           throw new IllegalStateException(
-              "Cannot pass to a function a literal of type " + literal.type().hiveName());
+              "A literal of type " + literal.type().hiveName() + " cannot be passed to a function");
     };
   }
 }

@@ -52,8 +52,8 @@ final class CallProcessor implements Runnable {
   }
 
   /**
-   * Processes a message. Whatever a function throws, even an Error, becomes the reply, because the
-   * next message may succeed.
+   * Processes a message and returns the reply. Anything that a function throws, even an Error,
+   * becomes a FAILED reply, and the thread continues with the next message.
    */
   private WorkerMessage reply(WorkerMessage message) {
     WireWriter body = new WireWriter();

@@ -30,6 +30,8 @@ final class FrameEvaluator implements Evaluator {
   private final Signature signature;
 
   /**
+   * Initializes the function for complete aggregation.
+   *
    * @param frameType type of a frame: an array of structs with one field for each argument
    */
   FrameEvaluator(GenericUDAFEvaluator function, DataType frameType, CallArguments elements)

@@ -96,6 +96,8 @@ final class FunctionClass {
   }
 
   /**
+   * Instantiates the named class and creates the evaluator for its interface.
+   *
    * @param kind which value of an aggregate function to compute; ignored for other functions
    * @param zone time zone of the session
    */

@@ -31,8 +31,10 @@ final class HiveTypes {
   private HiveTypes() {}
 
   /**
-   * @param zone time zone of the session, in which Hive's classes convert timestamps to texts and
-   *     times
+   * Converts a Nyala type to Hive's type.
+   *
+   * @param zone time zone of the session, which Hive uses to convert a TIMESTAMP WITH LOCAL TIME
+   *     ZONE to a string or a local time
    */
   static TypeInfo toHive(DataType type, ZoneId zone) throws UDFArgumentException {
     return switch (type.kind()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * versions that still have one (before Java 24). This is a second line of defense; the first one is
  * the separate operating system user.
  */
-@SuppressWarnings("removal") // there is no replacement for it within the virtual machine
+@SuppressWarnings("removal") // Java offers no replacement for the security manager
 final class Restrictions {
   private static final Set<String> HARMLESS_PERMISSIONS =
       Set.of(
@@ -40,8 +40,8 @@ final class Restrictions {
           "loggerFinder");
 
   /**
-   * Permissions that even library code does not get when a function calls it. With them it could
-   * end the process or remove these restrictions.
+   * Permissions that even library code does not get when a function calls it. With these
+   * permissions a function could remove the restrictions or redirect the standard streams.
    */
   private static final Set<String> HARMFUL_PERMISSIONS =
       Set.of("setSecurityManager", "createSecurityManager", "createClassLoader", "setIO");
@@ -71,9 +71,10 @@ final class Restrictions {
   }
 
   /**
-   * Creates a thread that runs user-defined functions. Library code keeps most of its permissions
-   * there, but not the harmful ones. The reason is that users can create functions from Hive's own
-   * classes: one of these calls any method, another one reads files.
+   * Creates a thread that runs user-defined functions. On this thread, library code is restricted
+   * as well: for example, it lacks {@link #HARMFUL_PERMISSIONS} and cannot read arbitrary files.
+   * This is necessary because users can create functions from Hive's own classes, some of which
+   * call arbitrary methods or read files.
    */
   static Thread newRestrictedThread(Runnable work, String name) {
     return AccessController.doPrivileged(

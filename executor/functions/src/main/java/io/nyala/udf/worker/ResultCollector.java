@@ -58,7 +58,13 @@ final class ResultCollector {
   private final List<ResultCollector> children = new ArrayList<>();
   private int size;
   private boolean[] nulls = new boolean[64];
+
+  /**
+   * Per row: an integer value, the seconds of a time, the high half of a wide decimal, or the start
+   * of a string or collection. {@link #lengths} holds the length, or the nanoseconds of a time.
+   */
   private long[] numbers = new long[64];
+
   private long[] lowHalves = new long[0];
   private int[] lengths = new int[0];
   private double[] doubles = new double[0];

@@ -12,6 +12,8 @@ interface RowFunction {
   ObjectInspector resultInspector();
 
   /**
+   * Returns the function's value for one row.
+   *
    * @param arguments objects that match the object inspectors with which the function was created
    */
   @Nullable Object evaluate(@Nullable Object[] arguments) throws HiveException;

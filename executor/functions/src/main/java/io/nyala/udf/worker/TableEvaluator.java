@@ -47,7 +47,8 @@ final class TableEvaluator implements Evaluator {
     }
     this.signature = new Signature(UserFunctionKind.TABLE, false, types, columns);
     this.forwardedRows = new ResultCollector(signature.type().children().get(0), rows);
-    function.setCollector(forwardedRows::add); // copied at once: the function may reuse the row
+    // add() copies the row, because the function may reuse it
+    function.setCollector(forwardedRows::add);
   }
 
   @Override

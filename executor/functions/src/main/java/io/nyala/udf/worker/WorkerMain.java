@@ -27,7 +27,8 @@ import org.apache.hadoop.hive.serde2.typeinfo.TypeInfoUtils;
 /**
  * The main class of a worker process. Its argument is the number of jars. It reads the jars from
  * the standard input and then processes calls until the input ends. The thread that reads the input
- * never runs users' code. So the process ends with its input, whatever that code does.
+ * never runs users' code. The process therefore exits when its input ends, even if a function
+ * hangs.
  */
 public final class WorkerMain {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -97,8 +98,8 @@ public final class WorkerMain {
   }
 
   /**
-   * Checks that the worker can read its library. It runs as another user than the server, so it may
-   * lack the permission.
+   * Checks that the worker can read its library. The worker runs as a different user from the
+   * server, so it may lack the permission.
    */
   private static void requireLibrary() throws IOException {
     for (String entry : System.getProperty("java.class.path").split(":", -1)) {

@@ -164,8 +164,8 @@ final class HadoopConfiguration {
   private ConfigurationFile dataNodes() {
     return new ConfigurationFile()
         .set("dfs.datanode.keytab.file", layout.keytab("hdfs"))
-        // Allows executors to ask for the location of blocks. They do so only if their own
-        // configuration says so.
+        // Allows executors to request the local paths of blocks. Executors do so only if their own
+        // configuration enables it.
         .set("dfs.block.local-path-access.user", "nyala")
         .set("dfs.heartbeat.interval", 1)
         .set("dfs.datanode.handler.count", 4)

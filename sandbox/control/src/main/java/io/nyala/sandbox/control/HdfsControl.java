@@ -19,8 +19,8 @@ import java.util.TreeMap;
 
 /**
  * Queries, stops and starts single HDFS roles of a running sandbox, such as {@code namenode1},
- * {@code zkfc2} or {@code datanode4}. Works if all roles run in one JVM, and if each NameNode has a
- * process of its own.
+ * {@code zkfc2} or {@code datanode4}. Works both when all roles share one JVM and when each
+ * NameNode has its own process.
  */
 public final class HdfsControl {
   private static final int CONNECT_TIMEOUT_MILLIS = 2000;
@@ -63,8 +63,8 @@ public final class HdfsControl {
   }
 
   /**
-   * Waits until a NameNode is active and returns its role. If {@code not} is given, another
-   * NameNode must become active.
+   * Waits until a NameNode is active and returns its role. If {@code excludedRole} is present,
+   * waits until a different NameNode is active.
    */
   public String awaitActive(Optional<String> not, Duration limit)
       throws IOException, InterruptedException {

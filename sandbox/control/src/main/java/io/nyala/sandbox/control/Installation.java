@@ -23,12 +23,14 @@ public final class Installation {
     this.classPaths = Map.copyOf(classPaths);
   }
 
-  /** Returns an unpacked distribution. */
+  /** Returns the installation of the distribution that is unpacked in the given directory. */
   public static Installation at(Path home) {
     return new Installation(Optional.of(home.toAbsolutePath().normalize()), Map.of());
   }
 
-  /** Returns the distribution that the system property {@value #HOME_PROPERTY} names. */
+  /**
+   * Returns the installation in the directory given by the system property {@value #HOME_PROPERTY}.
+   */
   public static Installation current() {
     String home = System.getProperty(HOME_PROPERTY);
     if (home == null) {
@@ -38,7 +40,10 @@ public final class Installation {
     return at(Path.of(home));
   }
 
-  /** Creates an installation from class paths, by the name of the kind of process. */
+  /**
+   * Creates an installation from explicit class paths, keyed by the kind of process, such as {@code
+   * executor}.
+   */
   public static Installation ofClassPaths(Map<String, String> classPaths) {
     return new Installation(Optional.empty(), new HashMap<>(classPaths));
   }
@@ -51,8 +56,9 @@ public final class Installation {
 
   /**
    * Returns the class path of a kind of process. The metastore also gets the jars of the UDF
-   * worker, because {@code hive-exec} has the formats of transactional tables and the compaction's
-   * initiator and cleaner. They come last, because that jar contains old copies of many libraries.
+   * worker, because {@code hive-exec} contains the file formats of transactional tables and Hive's
+   * compaction initiator and cleaner. These jars come last, because {@code hive-exec} also contains
+   * old copies of many libraries.
    */
   String classPath(String name) {
     return name.equals("metastore")

@@ -133,7 +133,7 @@ public final class ManagedProcess {
 
   /**
    * Waits until the process is ready. Throws with the end of the process's output if it exits early
-   * or exceeds the limit.
+   * or is not ready in time.
    */
   void awaitReady(Duration limit) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -166,7 +166,10 @@ public final class ManagedProcess {
     return text.toString();
   }
 
-  /** Asks the process to stop, and kills it after the limit. Does nothing if it does not run. */
+  /**
+   * Asks the process to stop, and kills it if it has not exited in time. Also removes its pid file,
+   * ready file and temporary directory.
+   */
   public void stop(Duration limit) throws IOException, InterruptedException {
     Optional<ProcessHandle> running = handle();
     if (running.isPresent()) {
@@ -182,8 +185,8 @@ public final class ManagedProcess {
   }
 
   /**
-   * Deletes a directory with its content, because web servers and native libraries leave files
-   * there.
+   * Deletes a directory with its content, and returns its path. Web servers and native libraries
+   * leave files in the temporary directory.
    */
   private static Path deleteRecursively(Path directory) throws IOException {
     if (Files.exists(directory)) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Describes how to start a process.
  *
- * @param name unique name in the sandbox, which its configuration, log, pid and ready files have
+ * @param name unique name in the sandbox; its log, pid and ready files are named after it
  * @param library directory below {@code lib} that contains its class path
  * @param configuration name of its configuration directory
  * @param mainClass fully qualified name

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.Stream;
 
-/** The processes of a sandbox, in the order in which they depend on each other. */
+/** Specifies the processes of a sandbox and the order in which they are started and stopped. */
 final class Processes {
   static final List<List<String>> STOP_ORDER =
       List.of(

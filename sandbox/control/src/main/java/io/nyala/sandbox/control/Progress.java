@@ -2,13 +2,16 @@ package io.nyala.sandbox.control;
 
 import java.time.Duration;
 
-/** Receives the finished steps of a start. May be called by several threads. */
+/**
+ * Receives a notification for each finished step while a sandbox starts. May be called by several
+ * threads.
+ */
 public interface Progress {
   /**
-   * Called when a step succeeded.
+   * Called when a step has succeeded.
    *
-   * @param what the step
-   * @param took its duration
+   * @param what description of the step
+   * @param took duration of the step
    */
   void onStepDone(String what, Duration took);
 

@@ -27,7 +27,10 @@ import java.util.concurrent.Future;
  * {@link #stop} one after the other; a lock file prevents simultaneous calls. Not thread-safe.
  */
 public final class Sandbox {
-  /** Time limit for processes that hang. A process that exits early is noticed immediately. */
+  /**
+   * Time after which a process that has not become ready is considered to hang. A process that
+   * exits early is noticed immediately.
+   */
   private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(12);
@@ -59,7 +62,7 @@ public final class Sandbox {
     return new ManagedProcess(layout, name);
   }
 
-  /** Returns the control of single HDFS roles. */
+  /** Returns the object that queries, stops and starts individual HDFS services. */
   public HdfsControl hdfs() {
     return new HdfsControl(
         layout, List.of(process("hdfs"), process("namenode1"), process("namenode2")));
@@ -71,9 +74,9 @@ public final class Sandbox {
   }
 
   /**
-   * Starts the requested processes that do not run, and returns when all of them are ready. If a
-   * process fails, all processes are stopped, and the exception contains the end of the failed
-   * process's log.
+   * Starts the requested processes that are not running yet, and returns when all of them are
+   * ready. If a process fails, all processes are stopped, and the exception contains the end of the
+   * failed process's log.
    */
   public void start(SandboxOptions options, Progress progress)
       throws IOException, InterruptedException {
@@ -162,7 +165,7 @@ public final class Sandbox {
     return null;
   }
 
-  /** Starts a process unless it runs. */
+  /** Starts a process unless it is already running. */
   private void launch(ProcessSpecification specification) throws IOException {
     synchronized (launchLock) {
       if (stoppedPermanently) {
@@ -257,7 +260,7 @@ public final class Sandbox {
     return ran;
   }
 
-  /** Waits until no process of this sandbox runs any longer, no matter who stops them. */
+  /** Waits until all processes of this sandbox have exited, also if another launcher stops them. */
   public void awaitEnd() {
     while (isRunning()) {
       for (String name : Processes.NAMES) {

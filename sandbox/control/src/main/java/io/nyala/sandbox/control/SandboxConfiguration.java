@@ -27,6 +27,8 @@ final class SandboxConfiguration {
   private final Map<String, String> executorSettings;
 
   /**
+   * Creates a writer for one sandbox.
+   *
    * @param executorSettings additional keys for the site files of executors, which override those
    *     written here. Nyala's keys go to {@code nyala-site.xml}, all others to {@code
    *     hdfs-site.xml}.
@@ -136,7 +138,7 @@ final class SandboxConfiguration {
         .set("javax.jdo.option.ConnectionURL", "jdbc:derby:;databaseName=" + derby)
         .set("metastore.warehouse.dir", HadoopConfiguration.warehouse("managed"))
         .set("metastore.warehouse.external.dir", HadoopConfiguration.warehouse("external"))
-        // The initiator and the cleaner of compactions act as the owner of the warehouse's files.
+        // Hive's compaction initiator and cleaner must act as the owner of the warehouse's files.
         .set("metastore.compactor.run.as.user", "nyala")
         .set("hadoop.proxyuser.nyala.hosts", "localhost,127.0.0.1")
         .set("hadoop.proxyuser.nyala.users", "*")

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * The ports of a sandbox. The first start chooses free ports and stores them in a file. Later
- * starts replace only ports that another program uses. All ports lie below the range that systems
+ * starts replace only ports that another program uses. All ports are below the range that systems
  * use for outgoing connections.
  */
 public final class SandboxPorts {

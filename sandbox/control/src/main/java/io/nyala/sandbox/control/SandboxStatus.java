@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The status of a sandbox at one moment. {@code sandbox status --json} prints it with these names.
+ * The status of a sandbox at one moment. {@code sandbox status --json} prints it, with the
+ * component names as JSON keys.
  *
  * @param dataDirectory absolute path
  * @param running whether any process runs
@@ -22,7 +23,7 @@ import java.util.Optional;
  * @param endpoints addresses by name
  * @param jdbcUrl for Nyala's driver
  * @param hiveJdbcUrl for Hive's drivers
- * @param servicePrincipal the server's principal, as clients must name it
+ * @param servicePrincipal the server's principal, as clients must specify it
  * @param users the users and the service account
  */
 public record SandboxStatus(

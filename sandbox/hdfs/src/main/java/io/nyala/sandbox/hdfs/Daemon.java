@@ -1,8 +1,9 @@
 package io.nyala.sandbox.hdfs;
 
 /**
- * A running role. Its factory method starts it. The control thread or the shutdown hook calls
- * {@link #stop} once.
+ * A running service of the sandbox, such as a NameNode. A static factory method of each
+ * implementation starts the service. The control thread or the shutdown hook calls {@link #stop}
+ * once.
  */
 interface Daemon {
   /** Stops the role's threads and closes its ports. */

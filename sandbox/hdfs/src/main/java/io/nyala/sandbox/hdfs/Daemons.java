@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The roles that run in this JVM. Roles are started kind by kind, in the order of their
- * dependencies. Roles of the same kind are started in parallel if Hadoop supports it. Thread-safe:
- * the control channel can stop and start single roles while others run.
+ * Starts and stops the roles (sandbox services such as {@code namenode1}) that run in this JVM.
+ * Roles are started kind by kind, in the order of their dependencies. Roles of the same kind are
+ * started in parallel if Hadoop supports it. Thread-safe: the control channel can stop and start
+ * single roles while others run.
  */
 final class Daemons {
   private static final Logger LOG = LoggerFactory.getLogger(Daemons.class);
@@ -87,7 +88,7 @@ final class Daemons {
     }
   }
 
-  /** Starts a role of this JVM. Does nothing if it runs. */
+  /** Starts a role of this JVM. Does nothing if the role is already running. */
   synchronized Daemon startOne(DaemonRole role) throws Exception {
     if (!assignedRoles.contains(role)) {
       throw new IllegalArgumentException(
@@ -114,7 +115,7 @@ final class Daemons {
     return daemon;
   }
 
-  /** Stops a role of this JVM. Does nothing if it does not run. */
+  /** Stops a role of this JVM. Does nothing if the role is not running. */
   synchronized void stopOne(DaemonRole role) throws Exception {
     Daemon daemon = running.remove(role);
     if (daemon != null) {

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Main class of the process {@code hdfs}. Runs the roles that {@code --roles} names in this JVM
+ * Main class of the process {@code hdfs}. Runs the roles listed in {@code --roles} in this JVM
  * until the process is stopped. The process that runs the KDC also creates the directories of HDFS
  * and ZooKeeper, and is ready only when both accept writes.
  */
@@ -101,6 +101,7 @@ public final class HdfsMain {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    // 143 is the conventional exit status after SIGTERM (128 + 15).
     Runtime.getRuntime().halt(143);
   }
 

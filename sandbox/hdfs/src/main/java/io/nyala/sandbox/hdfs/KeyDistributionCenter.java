@@ -51,7 +51,7 @@ final class KeyDistributionCenter implements Daemon {
     servePrincipals(server, sandbox, directory.resolve("secrets.properties"));
     server.start();
     if (krb5 != null) {
-      // Kerby sets this property to a file of its own.
+      // Restore the property, because Kerby has pointed it to its own generated file.
       System.setProperty("java.security.krb5.conf", krb5);
     }
     return new KeyDistributionCenter(server);

@@ -38,8 +38,8 @@ final class NameNodeDaemon implements Daemon {
   }
 
   /**
-   * Returns whether a directory has an image. If copying the image was interrupted, the directory
-   * is formatted but has no image.
+   * Returns whether a NameNode directory contains a file system image (fsimage). If copying the
+   * image was interrupted, the directory is formatted but has no image.
    */
   private static boolean hasImage(Path directory) throws IOException {
     Path current = directory.resolve("current");

@@ -51,7 +51,10 @@ final class SandboxFile {
     return Path.of(get(key));
   }
 
-  /** Returns a port, such as {@code port.namenode1.rpc}. */
+  /**
+   * Returns the port with the given name. For example, {@code namenode1.rpc} reads the key {@code
+   * port.namenode1.rpc}.
+   */
   int port(String name) {
     return Integer.parseInt(get("port." + name));
   }

@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The housekeepers abort transactions and release locks whose clients send no more
  *       heartbeats, and remove the records of ended transactions and compactions.
- *   <li>The initiator queues compactions. No worker of Hive runs.
+ *   <li>The initiator queues compactions. Hive's compaction workers are not started.
  *   <li>The cleaner deletes the directories of aborted writes and those that a compaction replaced.
  * </ul>
  *
- * <p>The server would start the tasks while the sandbox starts, when the processors are busy and
- * HDFS may not answer yet. So this class starts them later.
+ * <p>By default the metastore starts these tasks immediately, when the processors are busy and HDFS
+ * may not answer yet. This class starts them after a delay instead.
  */
 final class BackgroundTasks {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
@@ -64,10 +64,10 @@ final class BackgroundTasks {
   }
 
   /**
-   * Returns a copy of the configuration in which every value is set explicitly. The initiator and
-   * the cleaner override all other values with the defaults of HiveConf. With HiveConf's JDBC
-   * properties they would open another database, and the metastore would close and reopen its
-   * connection pools at each of their runs.
+   * Returns a copy of the configuration in which every value is set explicitly. Hive's compaction
+   * initiator and cleaner replace every value that is not set explicitly with the default of
+   * HiveConf. With the default JDBC properties they would open a different database, and the
+   * metastore would close and reopen its connection pools at each run of these tasks.
    */
   private static Configuration pinned(Configuration conf) {
     Configuration pinned = new Configuration(conf);

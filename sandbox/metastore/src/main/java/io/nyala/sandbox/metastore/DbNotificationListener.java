@@ -36,7 +36,7 @@ import org.apache.hadoop.hive.metastore.messaging.MessageFactory;
 import org.apache.hadoop.hive.metastore.tools.SQLGenerator;
 
 /**
- * Writes the metastore's notification log, from which catalogs learn about changes of other
+ * Writes the metastore's notification log, from which catalogs learn about changes made by other
  * clients. The metastore calls this listener inside the transaction that makes the change, so that
  * a change and its event are committed together. The messages have Hive's format.
  */

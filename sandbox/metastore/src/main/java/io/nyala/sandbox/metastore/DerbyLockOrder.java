@@ -9,13 +9,14 @@ import org.apache.hadoop.hive.metastore.RetryingHMSHandler;
 import org.apache.hadoop.hive.metastore.api.MetaException;
 
 /**
- * Prevents a deadlock of the metastore on Derby. Hive 4.0.1 guards its transaction tables there
- * with one lock in memory, which a commit takes before it locks rows. {@code TxnHandler.checkLock}
- * takes them in the opposite order. Derby cannot see this deadlock, so that every writer would hang
- * as soon as one waits for another. This handler takes the lock in memory first.
+ * Prevents a deadlock of the metastore on Derby. On Derby, Hive 4.0.1 guards its transaction tables
+ * with a single in-memory lock. A commit takes that lock before it locks rows, but {@code
+ * TxnHandler.checkLock} locks rows first. Derby cannot detect the resulting deadlock, so all
+ * writers would hang as soon as one writer waits for another. This handler takes the in-memory lock
+ * before the affected calls.
  */
 public final class DerbyLockOrder extends RetryingHMSHandler {
-  /** The calls that lock rows of transactions without holding the lock in memory. */
+  /** The calls that lock rows of transactions without holding the in-memory lock. */
   private static final Set<String> CALLS = Set.of("check_lock", "heartbeat");
 
   public DerbyLockOrder(Configuration conf, IHMSHandler handler, boolean local)

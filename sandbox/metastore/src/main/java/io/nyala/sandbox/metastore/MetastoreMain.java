@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Main class of the process {@code metastore}, which runs Hive's metastore server with SASL. Reads
  * {@code metastore-site.xml} from the class path. Settings that all sandboxes share (Derby's
- * schema, the notification log, few threads) are made here.
+ * schema, the notification log, few threads) are set in this class.
  */
 public final class MetastoreMain {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreMain.class);
@@ -69,8 +69,8 @@ public final class MetastoreMain {
   private static void configure(Configuration conf) {
     BackgroundTasks.configure(conf);
     MetastoreConf.setVar(conf, ConfVars.HMS_HANDLER_PROXY_CLASS, DerbyLockOrder.class.getName());
-    // The server fails a call of open_txns that takes longer. Its default of one second is too
-    // short on a busy machine.
+    // The server fails an open_txns call that exceeds this timeout. The default of one second is
+    // too short on a busy machine.
     MetastoreConf.setTimeVar(conf, ConfVars.TXN_OPENTXN_TIMEOUT, 15, TimeUnit.SECONDS);
     MetastoreConf.setVar(
         conf, ConfVars.TRANSACTIONAL_EVENT_LISTENERS, DbNotificationListener.class.getName());
@@ -90,8 +90,8 @@ public final class MetastoreMain {
         conf,
         ConfVars.DELEGATION_TOKEN_STORE_CLS,
         "org.apache.hadoop.hive.metastore.security.MemoryTokenStore");
-    // Without these sketches, merging statistics could only estimate the number of distinct
-    // values.
+    // Fetch the stored sketches with column statistics. Without them, merging statistics could only
+    // guess the number of distinct values.
     MetastoreConf.setBoolVar(conf, ConfVars.STATS_FETCH_BITVECTOR, true);
     MetastoreConf.setBoolVar(conf, ConfVars.STATS_FETCH_KLL, true);
     MetastoreConf.setLongVar(conf, ConfVars.SERVER_MIN_THREADS, 4);
@@ -102,7 +102,7 @@ public final class MetastoreMain {
     Path database = Path.of(url.substring(url.indexOf(DATABASE) + DATABASE.length()).split(";")[0]);
     Files.createDirectories(database.getParent());
     System.setProperty("derby.stream.error.file", database.resolveSibling("derby.log").toString());
-    // By default, Derby lets two transactions wait for each other for 20 seconds.
+    // Check for deadlocks after 2 seconds instead of Derby's default of 20.
     System.setProperty("derby.locks.deadlockTimeout", "2");
     if (DerbySchema.prepare(url)) {
       LOG.info("Created the metastore's schema in {}", database);

@@ -48,7 +48,11 @@ final class NotificationRows {
     }
   }
 
-  /** Reserves {@code count} consecutive numbers and returns the first of them. */
+  /**
+   * Reserves {@code count} consecutive numbers of a sequence and returns the first of them.
+   *
+   * @param row the sequence's table, followed by a space and the WHERE clause that selects its row
+   */
   private static long reserve(Connection connection, String row, String column, int count)
       throws SQLException {
     String[] parts = row.split(" ", 2);

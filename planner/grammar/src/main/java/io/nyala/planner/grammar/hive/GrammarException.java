@@ -1,8 +1,8 @@
 package io.nyala.planner.grammar.hive;
 
 /**
- * A text that the grammar rejects. The message is Hive's own, for example {@code line 1:0 cannot
- * recognize input near …}.
+ * Thrown if the grammar rejects the SQL text. The message is Hive's own, for example {@code line
+ * 1:0 cannot recognize input near …}.
  */
 public final class GrammarException extends Exception {
   private static final long serialVersionUID = 1L;

@@ -4,7 +4,7 @@ import io.nyala.planner.grammar.hive.antlr.Token;
 import io.nyala.planner.grammar.hive.antlr.TokenRewriteStream;
 
 /**
- * Limits that prevent a single text from exhausting the coordinator's memory or stack.
+ * Limits that prevent a single SQL statement from exhausting the coordinator's memory or stack.
  *
  * @param maxCharacters maximum length of the text in UTF-16 units
  * @param maxTokens maximum number of tokens, including white space and comments
@@ -12,8 +12,8 @@ import io.nyala.planner.grammar.hive.antlr.TokenRewriteStream;
  */
 public record GrammarLimits(int maxCharacters, int maxTokens, int maxNesting) {
   /**
-   * The default limits. They allow generated queries with 100,000 literals and are still far from
-   * endangering a coordinator.
+   * The default limits. They allow generated queries with 100,000 literals and still use only a
+   * small part of a coordinator's resources.
    */
   public static final GrammarLimits DEFAULT = new GrammarLimits(4 << 20, 1_000_000, 1_000);
 

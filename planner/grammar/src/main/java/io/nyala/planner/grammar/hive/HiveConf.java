@@ -4,12 +4,18 @@ package io.nyala.planner.grammar.hive;
 public final class HiveConf {
   private HiveConf() {}
 
-  /** Called by the generated parser, for {@link ConfVars#HIVE_DEFAULT_NULLS_LAST} alone. */
+  /**
+   * Returns the setting {@link ConfVars#HIVE_DEFAULT_NULLS_LAST}, the only boolean setting that the
+   * generated parser reads.
+   */
   public static boolean getBoolVar(Configuration configuration, ConfVars variable) {
     return configuration.nullsLast();
   }
 
-  /** Called by the generated lexer; the configuration is always absent. */
+  /**
+   * Returns the default value of a setting. Only the generated lexer calls this method, and it has
+   * no configuration.
+   */
   public static String getVar(Configuration configuration, ConfVars variable) {
     return variable.defaultStrVal;
   }
@@ -20,7 +26,7 @@ public final class HiveConf {
      * Whether {@code ORDER BY x} means NULLS LAST and {@code ORDER BY x DESC} means NULLS FIRST.
      */
     HIVE_DEFAULT_NULLS_LAST("hive.default.nulls.last", "", true),
-    /** The meaning of text in back quotes: an identifier ("column"), not a pattern. */
+    /** Text in back quotes is an identifier (Hive's value "column"), not a regular expression. */
     HIVE_QUOTEDID_SUPPORT("hive.support.quoted.identifiers", "column", false);
 
     public final String varname;

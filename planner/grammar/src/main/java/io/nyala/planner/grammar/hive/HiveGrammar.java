@@ -86,7 +86,8 @@ public final class HiveGrammar {
       throw new GrammarException(
           GrammarException.Reason.SYNTAX, describe(parser.errors, parser, e));
     } catch (RewriteCardinalityException e) {
-      // the grammar accepts a few incomplete statements, and then cannot build their tree
+      // The grammar accepts a few incomplete statements, but its rewrite rules then fail to build
+      // the tree.
       Token next = tokens.LT(1);
       throw new GrammarException(
           GrammarException.Reason.SYNTAX,
@@ -150,8 +151,8 @@ public final class HiveGrammar {
   }
 
   /**
-   * Throws an error if the thread was interrupted, because then nobody waits for the result any
-   * more.
+   * Throws CancellationException if the thread was interrupted, which means that the statement was
+   * cancelled.
    */
   private static void checkThread() {
     if (Thread.currentThread().isInterrupted()) {

@@ -1,8 +1,8 @@
 package io.nyala.planner.grammar.hive;
 
 /**
- * Replaces the class of commons-lang in which the generated parser holds the names of a database
- * and a table.
+ * A minimal replacement for ImmutablePair of commons-lang. The generated parser uses it to hold a
+ * database name and a table name.
  */
 public final class ImmutablePair<L, R> extends Pair<L, R> {
   private final L left;

@@ -1,7 +1,7 @@
 package io.nyala.planner.grammar.hive;
 
 /**
- * The session settings that change the meaning of a text.
+ * The session settings that change how SQL is parsed.
  *
  * @param doubleQuotedNames whether text in double quotes is a name, as in the SQL standard, and not
  *     a string

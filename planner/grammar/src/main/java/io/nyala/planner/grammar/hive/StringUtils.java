@@ -5,8 +5,8 @@ public final class StringUtils {
   private StringUtils() {}
 
   /**
-   * Replaces every occurrence of a text. The generated lexer calls this method for doubled back
-   * quotes.
+   * Replaces every occurrence of a substring. The generated lexer calls this method for doubled
+   * back quotes.
    */
   public static String replace(String text, String search, String replacement) {
     return text.replace(search, replacement);

@@ -90,8 +90,9 @@ final class BeelineCommand implements Callable<Integer> {
   }
 
   /**
-   * Changes the texts of {@code -e} options that Beeline would misinterpret. Beeline ignores a text
-   * that begins with a comment completely, and its Commons CLI 1.2 removes a quote at the end.
+   * Rewrites the SQL of {@code -e} options to avoid two faults of Beeline. Beeline ignores the
+   * whole SQL if it begins with a comment, so leading comments are removed. Its Commons CLI 1.2
+   * strips a trailing double quote, so a space is appended.
    */
   static List<String> adaptInlineScripts(List<String> arguments) {
     List<String> changed = new ArrayList<>(arguments);

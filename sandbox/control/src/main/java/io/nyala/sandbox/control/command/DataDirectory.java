@@ -28,7 +28,8 @@ final class DataDirectory {
     if (environment != null && !environment.isBlank()) {
       return Path.of(environment);
     }
-    String home = System.getenv("HOME"); // user.home would come from the password file
+    // Prefer $HOME, because Java takes user.home from /etc/passwd and ignores $HOME.
+    String home = System.getenv("HOME");
     return Path.of(
         home != null && !home.isBlank() ? home : System.getProperty("user.home"),
         ".nyala",

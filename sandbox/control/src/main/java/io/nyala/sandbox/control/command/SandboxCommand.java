@@ -41,7 +41,7 @@ final class SandboxCommand implements Runnable {
         spec.commandLine(), "A subcommand is missing: start, stop, status, load or tour");
   }
 
-  /** Starts the processes that do not run, in the background. */
+  /** Starts, in the background, the processes that are not running yet. */
   @Command(
       name = "start",
       mixinStandardHelpOptions = true,

@@ -114,7 +114,8 @@ public final class KerberosUser {
             }
           });
     } catch (GSSException e) {
-      throw new IOException("User " + name + " gets no ticket for HTTP: " + e.getMessage(), e);
+      throw new IOException(
+          "User " + name + " cannot get a Kerberos service ticket for HTTP: " + e.getMessage(), e);
     } catch (Exception e) {
       throw new IOException(e);
     }

@@ -46,10 +46,10 @@ public final class SampleData {
   }
 
   /**
-   * Loads what is missing and reports each step to {@code progress}. {@code scale} is TPC-H's scale
-   * factor.
+   * Loads the policies, files and tables unless they are already loaded at this scale, and reports
+   * each step to {@code progress}. {@code scale} is TPC-H's scale factor.
    *
-   * @return whether anything was missing
+   * @return whether anything was loaded
    */
   public boolean load(double scale, Progress progress)
       throws IOException, InterruptedException, SQLException {

@@ -125,8 +125,8 @@ final class SampleFiles {
   }
 
   /**
-   * Generates the table orders again, in files with one replica each that lie on DataNodes of the
-   * same rack.
+   * Generates the table orders again, in files with one replica each that are stored on DataNodes
+   * of the same rack.
    */
   void placeOnOneRack() throws IOException, InterruptedException {
     asEtl(

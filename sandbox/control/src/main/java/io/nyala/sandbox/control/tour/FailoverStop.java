@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The step of the guided tour that shows a failover. It stops the active NameNode while queries
- * over many files and INSERTs run. They are repeated until another NameNode is active, and all of
- * them must return the right numbers.
+ * over many files and INSERTs run. The statements are repeated until another NameNode is active,
+ * and all of them must return the right numbers.
  */
 final class FailoverStop {
   /** The account that reads and writes in this step. */
@@ -151,7 +151,7 @@ final class FailoverStop {
     }
   }
 
-  /** Runs a statement repeatedly until {@code over} is set, but at least once. */
+  /** Runs a statement repeatedly until {@code over} becomes true, but at least once. */
   private static Runs repeat(AtomicBoolean over, Callable<Void> statement) throws Exception {
     int count = 0;
     double slowest = 0;

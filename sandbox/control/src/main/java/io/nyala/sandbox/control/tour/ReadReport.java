@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * What a query read and what it skipped, parsed from the server's log of the query.
  *
- * @param scans one per table that the user may know of
+ * @param scans one entry per scanned table that the user is permitted to see
  * @param nodeLocal splits that were read on a host with their block
  * @param rackLocal splits that were read on another host of the block's rack
  * @param offSwitch splits that were read across racks
@@ -33,7 +33,10 @@ record ReadReport(
           "Splits: (\\d+) node-local, (\\d+) rack-local, (\\d+) off-switch, \\d+ pruned by joins;"
               + " row groups skipped: (\\d+)/(\\d+);");
 
-  /** What was read of one table. {@code bucketsTotal} is 0 if buckets were not used for pruning. */
+  /**
+   * The partitions, buckets and files that a query read from one table. {@code bucketsTotal} is 0
+   * if buckets were not used for pruning.
+   */
   record Scan(
       String table,
       int partitions,
@@ -63,7 +66,9 @@ record ReadReport(
     scans = List.copyOf(scans);
   }
 
-  /** Parses the log. Returns empty if the statement read no table that the user may know of. */
+  /**
+   * Parses the log. Returns empty if the statement read no table that the user is permitted to see.
+   */
   static Optional<ReadReport> of(List<String> log) {
     List<Scan> scans = new ArrayList<>();
     for (String line : log) {

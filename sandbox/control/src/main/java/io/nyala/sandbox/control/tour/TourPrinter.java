@@ -59,8 +59,8 @@ final class TourPrinter {
   }
 
   /**
-   * Wraps a text at spaces. {@code first} is the prefix of the first line, {@code others} the
-   * prefix of all other lines.
+   * Wraps a text at spaces. {@code first} is the prefix of the first line, and {@code others} is
+   * the prefix of all other lines.
    */
   static List<String> wrap(String first, String others, String text) {
     List<String> lines = new ArrayList<>();

@@ -77,7 +77,10 @@ final class TourUser implements AutoCloseable {
     }
   }
 
-  /** States that two queries have the same result, and verifies this. */
+  /**
+   * Prints the second of two count queries and its result. Counts it as unexpected if the two
+   * results differ.
+   */
   void requireSameResult(String why, String sql, String other) {
     announce(why, other);
     try {
@@ -109,7 +112,7 @@ final class TourUser implements AutoCloseable {
     }
   }
 
-  /** Returns what the last query read. */
+  /** Returns the report of the data that the last query read, or empty if it read no table. */
   Optional<ReadReport> report() {
     return ReadReport.of(log);
   }
