@@ -79,10 +79,10 @@ public final class AdmissionQueue {
     }
   }
 
-  private void release(Pool ended) {
+  private void release(Pool endedQueryPool) {
     WaitingQuery next;
     synchronized (lock) {
-      releaseSlot(ended);
+      decrementRunningCount(endedQueryPool);
     }
     do {
       synchronized (lock) {
@@ -102,12 +102,12 @@ public final class AdmissionQueue {
       return true;
     }
     synchronized (lock) {
-      releaseSlot(next.pool());
+      decrementRunningCount(next.pool());
     }
     return false;
   }
 
-  private void releaseSlot(Pool pool) {
+  private void decrementRunningCount(Pool pool) {
     runningByPool.computeIfPresent(pool, (key, count) -> count == 1 ? null : count - 1);
   }
 

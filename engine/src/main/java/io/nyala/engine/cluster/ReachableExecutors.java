@@ -69,10 +69,11 @@ public final class ReachableExecutors implements ClusterMembership {
     return members.executors().stream().anyMatch(member -> member.id().equals(executor.id()));
   }
 
-  private void pingAfter(ExecutorNode executor, long millis) {
-    Executor later = CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS);
+  private void pingAfter(ExecutorNode executor, long delayMillis) {
+    Executor delayedExecutor =
+        CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS);
     var unused =
-        CompletableFuture.supplyAsync(() -> null, later)
+        CompletableFuture.supplyAsync(() -> null, delayedExecutor)
             .thenCompose(nothing -> ping.apply(executor))
             .whenComplete(
                 (answer, failure) -> {
@@ -80,7 +81,7 @@ public final class ReachableExecutors implements ClusterMembership {
                     suspects.remove(executor.id());
                     LOG.info("Executor {} answers again", executor.description());
                   } else if (isMember(executor)) {
-                    pingAfter(executor, Math.min(MAX_PING_DELAY_MILLIS, 2 * millis));
+                    pingAfter(executor, Math.min(MAX_PING_DELAY_MILLIS, 2 * delayMillis));
                   } else {
                     suspects.remove(executor.id());
                   }

@@ -220,28 +220,32 @@ final class BytesStore extends ColumnStore {
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {
-    int same = commonPrefixLength(rows, from, end);
-    int longest = same;
+    int prefixLength = commonPrefixLength(rows, from, end);
+    int longest = prefixLength;
     for (int i = from; i < end; i++) {
       longest = Math.max(longest, lengths.get(rows[i]));
     }
-    int most = Math.min(longest - same, SORT_NUMBER_VALUE_BYTES + 1);
+    int maxSuffixLength = Math.min(longest - prefixLength, SORT_NUMBER_VALUE_BYTES + 1);
     for (int i = from; i < end; i++) {
       long address = addresses.get(rows[i]);
-      int length = Math.max(0, Math.min(most, lengths.get(rows[i]) - same));
+      int length = Math.max(0, Math.min(maxSuffixLength, lengths.get(rows[i]) - prefixLength));
       long bytes =
           length == 0
               ? 0
-              : SortPrefix.of(pages[(int) (address >>> 32)], (int) address + same, length)
+              : SortPrefix.of(pages[(int) (address >>> 32)], (int) address + prefixLength, length)
                   ^ Long.MIN_VALUE;
       // Long suffixes: seven value bytes and one length byte, with the sign bit flipped for signed
       // order. Short suffixes: all value bytes, followed by the length in the lowest three bits.
       numbers[i] =
-          most > SORT_NUMBER_VALUE_BYTES
+          maxSuffixLength > SORT_NUMBER_VALUE_BYTES
               ? (bytes & -1L << Byte.SIZE | length) ^ Long.MIN_VALUE
-              : most == 0 ? 0 : bytes >>> Long.SIZE - Byte.SIZE * most << 3 | length;
+              : maxSuffixLength == 0
+                  ? 0
+                  : bytes >>> Long.SIZE - Byte.SIZE * maxSuffixLength << 3 | length;
     }
-    return most > SORT_NUMBER_VALUE_BYTES ? SortNumberPrecision.PARTIAL : SortNumberPrecision.EXACT;
+    return maxSuffixLength > SORT_NUMBER_VALUE_BYTES
+        ? SortNumberPrecision.PARTIAL
+        : SortNumberPrecision.EXACT;
   }
 
   /** Returns the length of the longest common prefix of the rows' values, ignoring NULLs. */
@@ -256,19 +260,19 @@ final class BytesStore extends ColumnStore {
     long address = addresses.get(rows[first]);
     byte[] page = pages[(int) (address >>> 32)];
     int start = (int) address;
-    int same = lengths.get(rows[first]);
-    for (int i = first + 1; i < end && same > 0; i++) {
+    int prefixLength = lengths.get(rows[first]);
+    for (int i = first + 1; i < end && prefixLength > 0; i++) {
       if (!nulls.get(rows[i])) {
         long other = addresses.get(rows[i]);
         int offset = (int) other;
-        int length = Math.min(same, lengths.get(rows[i]));
+        int length = Math.min(prefixLength, lengths.get(rows[i]));
         int different =
             Arrays.mismatch(
                 page, start, start + length, pages[(int) (other >>> 32)], offset, offset + length);
-        same = different < 0 ? length : different;
+        prefixLength = different < 0 ? length : different;
       }
     }
-    return same;
+    return prefixLength;
   }
 
   @Override
@@ -284,20 +288,20 @@ final class BytesStore extends ColumnStore {
   long valueGrowthBytes(DecodedColumn column, int count) {
     BytesVector source = (BytesVector) column.base();
     int[] ids = column.ids();
-    long together = 0;
-    long alone = 0;
+    long sharedPageBytes = 0;
+    long dedicatedPageBytes = 0;
     for (int i = 0; i < count; i++) {
       int length = source.lengths()[ids == null ? i : ids[i]];
       if (length > MAX_SHARED_VALUE_BYTES) {
-        alone += PAGE_HEADER_BYTES + length;
+        dedicatedPageBytes += PAGE_HEADER_BYTES + length;
       } else {
-        together += length;
+        sharedPageBytes += length;
       }
     }
     return addresses.growthBytes(size + count)
         + lengths.growthBytes(size + count)
-        + alone
-        + sharedPageGrowthBytes(together);
+        + dedicatedPageBytes
+        + sharedPageGrowthBytes(sharedPageBytes);
   }
 
   /**
@@ -306,15 +310,15 @@ final class BytesStore extends ColumnStore {
    * full-size page, new full-size pages are added, and each wastes less than {@link
    * #MAX_SHARED_VALUE_BYTES} bytes (1/16 of a page).
    */
-  private long sharedPageGrowthBytes(long more) {
+  private long sharedPageGrowthBytes(long additionalBytes) {
     int page = sharedPageIndex < 0 ? 0 : pages[sharedPageIndex].length;
-    long end = usedBytes + more;
+    long end = usedBytes + additionalBytes;
     if (end <= page) {
       return 0;
     }
     return page < PAGE_BYTES && end <= PAGE_BYTES / 2
         ? 2 * Math.max(INITIAL_PAGE_BYTES, Math.max(page, end))
-        : more + more / 15 + PAGE_BYTES;
+        : additionalBytes + additionalBytes / 15 + PAGE_BYTES;
   }
 
   @Override

@@ -21,7 +21,7 @@ public final class CopiedRowSize {
    * A string column whose data array has at most this many bytes is narrow: all its rows can be
    * copied at once.
    */
-  private static final int MAX_NARROW_TEXT_BYTES = 256;
+  private static final int MAX_NARROW_STRING_BYTES = 256;
 
   private CopiedRowSize() {}
 
@@ -45,8 +45,8 @@ public final class CopiedRowSize {
       return true;
     }
     FlatVector values = VectorView.of(column).flat();
-    return values instanceof BytesVector texts
-        ? texts.data().length <= MAX_NARROW_TEXT_BYTES
+    return values instanceof BytesVector strings
+        ? strings.data().length <= MAX_NARROW_STRING_BYTES
         : values.children().isEmpty();
   }
 

@@ -81,8 +81,8 @@ final class Decimal128Store extends ColumnStore {
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {
-    boolean small = true;
-    boolean alike = true;
+    boolean allFitInLong = true;
+    boolean allHighHalvesEqual = true;
     int first = from;
     for (int i = from; i < end; i++) {
       if (nulls.get(rows[i])) {
@@ -90,14 +90,17 @@ final class Decimal128Store extends ColumnStore {
         continue;
       }
       long upper = high.get(rows[i]);
-      small &= upper == low.get(rows[i]) >> 63;
-      alike &= upper == high.get(rows[first]);
+      allFitInLong &= upper == low.get(rows[i]) >> 63;
+      allHighHalvesEqual &= upper == high.get(rows[first]);
     }
     for (int i = from; i < end; i++) {
       long lower = low.get(rows[i]);
-      numbers[i] = small ? lower : alike ? lower ^ Long.MIN_VALUE : high.get(rows[i]);
+      numbers[i] =
+          allFitInLong ? lower : allHighHalvesEqual ? lower ^ Long.MIN_VALUE : high.get(rows[i]);
     }
-    return small || alike ? SortNumberPrecision.EXACT : SortNumberPrecision.PARTIAL;
+    return allFitInLong || allHighHalvesEqual
+        ? SortNumberPrecision.EXACT
+        : SortNumberPrecision.PARTIAL;
   }
 
   @Override

@@ -16,39 +16,39 @@ final class NullFlags {
   }
 
   boolean get(int row) {
-    boolean[] @Nullable [] present = pages;
-    if (present == null) {
+    boolean[] @Nullable [] currentPages = pages;
+    if (currentPages == null) {
       return false;
     }
     int page = row >>> LongPages.PAGE_SHIFT;
-    return page < present.length
-        && present[page] != null
-        && present[page][row & LongPages.OFFSET_MASK];
+    return page < currentPages.length
+        && currentPages[page] != null
+        && currentPages[page][row & LongPages.OFFSET_MASK];
   }
 
   void set(int row) {
     int page = row >>> LongPages.PAGE_SHIFT;
-    boolean[] @Nullable [] present = pages;
-    if (present == null) {
-      present = new boolean[page + 1][];
-    } else if (page >= present.length) {
-      present = Arrays.copyOf(present, Math.max(page + 1, present.length * 2));
+    boolean[] @Nullable [] currentPages = pages;
+    if (currentPages == null) {
+      currentPages = new boolean[page + 1][];
+    } else if (page >= currentPages.length) {
+      currentPages = Arrays.copyOf(currentPages, Math.max(page + 1, currentPages.length * 2));
     }
-    boolean[] flags = present[page];
+    boolean[] flags = currentPages[page];
     if (flags == null) {
       flags = new boolean[LongPages.PAGE_LENGTH];
-      present[page] = flags;
+      currentPages[page] = flags;
       bytes += VectorSizes.of(flags);
     }
     flags[row & LongPages.OFFSET_MASK] = true;
-    pages = present;
+    pages = currentPages;
   }
 
   void clear(int row) {
     int page = row >>> LongPages.PAGE_SHIFT;
-    boolean[] @Nullable [] present = pages;
-    if (present != null && page < present.length && present[page] != null) {
-      present[page][row & LongPages.OFFSET_MASK] = false;
+    boolean[] @Nullable [] currentPages = pages;
+    if (currentPages != null && page < currentPages.length && currentPages[page] != null) {
+      currentPages[page][row & LongPages.OFFSET_MASK] = false;
     }
   }
 
@@ -80,8 +80,8 @@ final class NullFlags {
    * below {@code rows}.
    */
   long growthBytes(int rows) {
-    long present = pages == null ? 0 : pages.length;
+    long pageCount = pages == null ? 0 : pages.length;
     long needed = ((long) rows + LongPages.PAGE_LENGTH - 1) >>> LongPages.PAGE_SHIFT;
-    return Math.max(1, needed - present + 1) * (LongPages.PAGE_LENGTH + 16L);
+    return Math.max(1, needed - pageCount + 1) * (LongPages.PAGE_LENGTH + 16L);
   }
 }

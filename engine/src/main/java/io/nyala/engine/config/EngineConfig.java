@@ -214,7 +214,7 @@ public record EngineConfig(
   }
 
   /** Returns this configuration with the batch size and the buffer limits of one query. */
-  public EngineConfig withQueryLimits(int rows, Buffers others) {
+  public EngineConfig withQueryLimits(int rows, Buffers queryBuffers) {
     return new EngineConfig(
         workerThreads,
         timeSlice,
@@ -224,7 +224,7 @@ public record EngineConfig(
         processMemory,
         queryMemory,
         threadMemory,
-        others,
+        queryBuffers,
         exchangeCompression,
         fetchWait,
         orphanTimeout,

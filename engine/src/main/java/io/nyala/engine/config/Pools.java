@@ -27,7 +27,7 @@ public record Pools(Map<String, Integer> weights) {
   }
 
   /** The default configuration, in which every user has a separate pool of weight 1. */
-  public static final Pools OF_USERS = new Pools(Map.of());
+  public static final Pools ONE_PER_USER = new Pools(Map.of());
 
   private static final int MAX_WEIGHT = 1000;
 

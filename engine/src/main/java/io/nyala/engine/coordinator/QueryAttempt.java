@@ -40,12 +40,16 @@ final class QueryAttempt {
   /**
    * Creates an attempt that has not started yet.
    *
-   * @param whole whether rows are buffered until the whole result has arrived. Queries that write
-   *     need this: their result consists of the writers' reports, and the query can be retried
-   *     until the last writer is done.
+   * @param buffersWholeResult whether rows are buffered until the whole result has arrived. Queries
+   *     that write need this: their result consists of the writers' reports, and the query can be
+   *     retried until the last writer is done.
    */
-  QueryAttempt(int epoch, List<RemoteQuery> remoteQueries, ExchangeClient results, boolean whole) {
-    this.buffersWholeResult = whole;
+  QueryAttempt(
+      int epoch,
+      List<RemoteQuery> remoteQueries,
+      ExchangeClient results,
+      boolean buffersWholeResult) {
+    this.buffersWholeResult = buffersWholeResult;
     this.epoch = epoch;
     this.remoteQueries = List.copyOf(remoteQueries);
     this.results = results;

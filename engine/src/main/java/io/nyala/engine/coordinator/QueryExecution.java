@@ -107,7 +107,7 @@ public final class QueryExecution {
     }
     var unused =
         admitted.whenComplete(
-            (got, error) -> {
+            (grantedPermit, error) -> {
               if (error == null) {
                 runOrFail(this::startFirstAttempt);
               }
@@ -147,7 +147,7 @@ public final class QueryExecution {
       executors = executors.subList(0, options.maxExecutors());
     }
     QuerySchedule schedule = QuerySchedule.of(plan, splits, executors, epoch);
-    QueryAttempt next = newAttempt(schedule, epoch);
+    QueryAttempt next = createAttempt(schedule, epoch);
     synchronized (lock) {
       if (state != QueryState.STARTING || attempt != null) {
         next.results().close();
@@ -172,7 +172,7 @@ public final class QueryExecution {
                 });
   }
 
-  private QueryAttempt newAttempt(QuerySchedule schedule, int epoch) {
+  private QueryAttempt createAttempt(QuerySchedule schedule, int epoch) {
     AtomicReference<QueryAttempt> self = new AtomicReference<>();
     List<RemoteQuery> remotes =
         RemoteQuery.of(
@@ -184,7 +184,7 @@ public final class QueryExecution {
             config.executorTimeout(),
             clients,
             error -> onAttemptFailed(requireNonNull(self.get()), error));
-    QueryAttempt made =
+    QueryAttempt newAttempt =
         new QueryAttempt(
             epoch,
             remotes,
@@ -195,8 +195,8 @@ public final class QueryExecution {
                 config.resultBufferBytes(),
                 config.fetchBytes()),
             plan.fragments().stream().anyMatch(fragment -> containsWrite(fragment.root())));
-    self.set(made);
-    return made;
+    self.set(newAttempt);
+    return newAttempt;
   }
 
   private void onAttemptStarted(QueryAttempt current) {
@@ -246,30 +246,30 @@ public final class QueryExecution {
    * Ends the query, or retries it if that is possible. Ignores failures that earlier attempts
    * report.
    */
-  private void onAttemptFailed(QueryAttempt former, NyalaException error) {
-    NyalaException named = former.withHostName(error);
-    boolean lost = named.code() == ErrorCode.EXECUTOR_LOST;
-    boolean restartable = lost && former.epoch() + 1 < MAX_ATTEMPTS;
+  private void onAttemptFailed(QueryAttempt failedAttempt, NyalaException error) {
+    NyalaException describedError = failedAttempt.withHostName(error);
+    boolean lost = describedError.code() == ErrorCode.EXECUTOR_LOST;
+    boolean restartable = lost && failedAttempt.epoch() + 1 < MAX_ATTEMPTS;
     CompletableFuture<Void> released = null;
     synchronized (lock) {
       if (state.isTerminal()
-          || attempt != former
+          || attempt != failedAttempt
           || pendingExecutorLoss != null
-          || (lost && former.results().hasReceivedAllPages())) {
+          || (lost && failedAttempt.results().hasReceivedAllPages())) {
         return;
       }
       if (restartable && rowsHandedOut) {
-        pendingExecutorLoss = named;
+        pendingExecutorLoss = describedError;
       } else if (restartable) {
-        released = abandonAttempt(former, named);
+        released = abandonAttempt(failedAttempt, describedError);
       }
     }
     if (released != null) {
-      retry(former, named, released);
+      retry(failedAttempt, describedError, released);
     } else if (restartable) {
-      var unused = former.release(); // wakes the polling thread, which decides about a retry
+      var unused = failedAttempt.release(); // wakes the polling thread, which decides about a retry
     } else {
-      end(QueryState.FAILED, named);
+      end(QueryState.FAILED, describedError);
     }
   }
 
@@ -279,9 +279,10 @@ public final class QueryExecution {
    * @return a future that the caller must complete when the attempt has been released on all
    *     executors
    */
-  private CompletableFuture<Void> abandonAttempt(QueryAttempt former, NyalaException why) {
+  private CompletableFuture<Void> abandonAttempt(
+      QueryAttempt failedAttempt, NyalaException reason) {
     CompletableFuture<Void> released = new CompletableFuture<>();
-    events.add(former.describeFailure(why));
+    events.add(failedAttempt.describeFailure(reason));
     pendingReleases.add(released);
     state = QueryState.STARTING;
     attempt = null;
@@ -289,13 +290,14 @@ public final class QueryExecution {
     return released;
   }
 
-  private void retry(QueryAttempt former, NyalaException why, CompletableFuture<Void> released) {
-    LOG.warn("Retrying query {} on other executors: {}", queryId, why.getMessage());
-    var unused = former.release().whenComplete((nothing, never) -> released.complete(null));
+  private void retry(
+      QueryAttempt failedAttempt, NyalaException reason, CompletableFuture<Void> released) {
+    LOG.warn("Retrying query {} on other executors: {}", queryId, reason.getMessage());
+    var unused = failedAttempt.release().whenComplete((nothing, never) -> released.complete(null));
     if (membership.executors().isEmpty()) {
-      end(QueryState.FAILED, why);
+      end(QueryState.FAILED, reason);
     } else {
-      runOrFail(() -> startTasks(former.epoch() + 1));
+      runOrFail(() -> startTasks(failedAttempt.epoch() + 1));
     }
   }
 
@@ -305,7 +307,7 @@ public final class QueryExecution {
   }
 
   /** Ends the query unless it has ended already, and releases it on all executors. */
-  private void end(QueryState terminal, @Nullable NyalaException why) {
+  private void end(QueryState terminal, @Nullable NyalaException reason) {
     QueryAttempt last;
     CompletableFuture<Permit> admitted;
     ClusterMembership.Registration registration;
@@ -316,7 +318,7 @@ public final class QueryExecution {
       }
       waits = new ArrayList<>(pendingReleases);
       state = terminal;
-      failure = why;
+      failure = reason;
       last = attempt;
       admitted = permit;
       registration = membershipListener;
@@ -426,11 +428,11 @@ public final class QueryExecution {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** Asks the consumer to discard the rows it has received, and returns whether it did. */
-    private BooleanSupplier retraction = () -> false;
+    private BooleanSupplier rowDiscarder = () -> false;
 
     @Override
-    public void setRetraction(BooleanSupplier retraction) {
-      this.retraction = retraction;
+    public void setRetraction(BooleanSupplier rowDiscarder) {
+      this.rowDiscarder = rowDiscarder;
     }
 
     void wake() {
@@ -463,16 +465,16 @@ public final class QueryExecution {
      * consumer of the result discards all rows that it has received, and fails the query otherwise.
      */
     private void retryOrFail() {
-      QueryAttempt former;
+      QueryAttempt failedAttempt;
       NyalaException lost;
       synchronized (lock) {
-        former = attempt;
+        failedAttempt = attempt;
         lost = pendingExecutorLoss;
       }
-      if (former == null || lost == null) {
+      if (failedAttempt == null || lost == null) {
         return;
       }
-      if (!retraction.getAsBoolean()) {
+      if (!rowDiscarder.getAsBoolean()) {
         end(QueryState.FAILED, lost);
         return;
       }
@@ -483,9 +485,9 @@ public final class QueryExecution {
         }
         pendingExecutorLoss = null;
         rowsHandedOut = false;
-        released = abandonAttempt(former, lost);
+        released = abandonAttempt(failedAttempt, lost);
       }
-      retry(former, lost, released);
+      retry(failedAttempt, lost, released);
     }
 
     /**
@@ -510,9 +512,9 @@ public final class QueryExecution {
     /** Returns the attempt to poll, or null if there is none. Throws the query's failure. */
     private @Nullable QueryAttempt runningAttempt() {
       synchronized (lock) {
-        NyalaException why = failure;
-        if (why != null) {
-          throw new NyalaException(why.code(), String.valueOf(why.getMessage()), why);
+        NyalaException reason = failure;
+        if (reason != null) {
+          throw new NyalaException(reason.code(), String.valueOf(reason.getMessage()), reason);
         }
         return state == QueryState.RUNNING ? attempt : null;
       }
@@ -530,8 +532,10 @@ public final class QueryExecution {
           return started;
         }
       }
-      CompletableFuture<Void> news = current.results().changed();
-      return news.isDone() ? news : CompletableFuture.anyOf(news, ended).thenAccept(nothing -> {});
+      CompletableFuture<Void> resultsChanged = current.results().changed();
+      return resultsChanged.isDone()
+          ? resultsChanged
+          : CompletableFuture.anyOf(resultsChanged, ended).thenAccept(nothing -> {});
     }
 
     @Override

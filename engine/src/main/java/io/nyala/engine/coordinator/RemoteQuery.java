@@ -75,7 +75,7 @@ final class RemoteQuery {
       QueryConstants constants,
       QueryOptions options,
       ReachableExecutors members,
-      Duration patience,
+      Duration responseTimeout,
       Function<RpcAddress, RpcClient> clients,
       Consumer<NyalaException> onFailure) {
     Map<ExecutorNode, List<TaskSpec>> byExecutor = new LinkedHashMap<>();
@@ -110,7 +110,7 @@ final class RemoteQuery {
                         specs),
                     clients.apply(executor.address()),
                     members,
-                    patience,
+                    responseTimeout,
                     onFailure)));
     return remotes;
   }
@@ -186,22 +186,22 @@ final class RemoteQuery {
         .orTimeout(responseTimeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             error -> {
-              if (unwrap(error) instanceof TimeoutException silent) {
+              if (unwrap(error) instanceof TimeoutException timeout) {
                 markSuspect();
                 throw executorLostError(
                     new NyalaException(
                         ErrorCode.EXECUTOR_LOST,
                         executor.description() + " did not answer " + method,
-                        silent));
+                        timeout));
               }
-              NyalaException known = QueryExecution.toNyalaException(error);
-              if (known.code() == ErrorCode.EXECUTOR_LOST) {
+              NyalaException failure = QueryExecution.toNyalaException(error);
+              if (failure.code() == ErrorCode.EXECUTOR_LOST) {
                 markSuspect();
-                throw executorLostError(known);
+                throw executorLostError(failure);
               }
               // CANCELED means that the executor has no record of the query, because the executor
               // was restarted or has dropped the query.
-              throw known.code() == ErrorCode.CANCELED ? executorLostError(known) : known;
+              throw failure.code() == ErrorCode.CANCELED ? executorLostError(failure) : failure;
             });
   }
 
@@ -265,12 +265,13 @@ final class RemoteQuery {
 
   /** Releases the query on the executor. The future also completes if the executor is lost. */
   CompletableFuture<Void> release() {
-    CompletableFuture<Void> made;
+    CompletableFuture<Void> pendingCreation;
     synchronized (this) {
       released = true;
-      made = creation;
+      pendingCreation = creation;
     }
-    return made.handle((nothing, error) -> null)
+    return pendingCreation
+        .handle((nothing, error) -> null)
         .thenCompose(
             nothing ->
                 releasedByExecutor

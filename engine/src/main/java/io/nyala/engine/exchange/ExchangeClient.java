@@ -92,8 +92,8 @@ public final class ExchangeClient implements AutoCloseable {
       MemoryContext memory,
       LongSupplier limitBytes,
       long fetchBytes,
-      boolean patient) {
-    this.waitsForMemory = patient;
+      boolean waitsForMemory) {
+    this.waitsForMemory = waitsForMemory;
     this.fetcher = fetcher;
     this.partition = partition;
     this.memory = memory;
@@ -144,10 +144,10 @@ public final class ExchangeClient implements AutoCloseable {
     if (pendingFetchRounds.getAndIncrement() > 0) {
       return;
     }
-    int asked = 1;
-    while (asked > 0) {
+    int requestedRounds = 1;
+    while (requestedRounds > 0) {
       fetchFromIdleProducers();
-      asked = pendingFetchRounds.addAndGet(-asked);
+      requestedRounds = pendingFetchRounds.addAndGet(-requestedRounds);
     }
   }
 
@@ -177,8 +177,8 @@ public final class ExchangeClient implements AutoCloseable {
    */
   private CompletableFuture<FetchedPages> fetch(Producer producer) {
     try {
-      long most = waitsForMemory && memory.isNearLimit() ? 1 : fetchBytes;
-      return fetcher.fetch(producer.location, partition, producer.token, most);
+      long maxBytes = waitsForMemory && memory.isNearLimit() ? 1 : fetchBytes;
+      return fetcher.fetch(producer.location, partition, producer.token, maxBytes);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -253,10 +253,10 @@ public final class ExchangeClient implements AutoCloseable {
    * Converts the failure of a call to a task on another executor. Returns the task's own error if
    * it reported one, else an error that the executor is lost.
    *
-   * @param what description of the missing data, for the error message
+   * @param dataDescription description of the missing data, for the error message
    */
   public static NyalaException toDeliveryError(
-      ExchangeLocation from, String what, @Nullable Throwable error) {
+      ExchangeLocation from, String dataDescription, @Nullable Throwable error) {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     if (cause instanceof NyalaException known
@@ -271,7 +271,7 @@ public final class ExchangeClient implements AutoCloseable {
             + ":"
             + from.executor().port()
             + " did not deliver "
-            + what
+            + dataDescription
             + " of task "
             + from.task(),
         new IllegalStateException(cause));
@@ -284,7 +284,7 @@ public final class ExchangeClient implements AutoCloseable {
    */
   public @Nullable VectorBatch poll() {
     Page page;
-    boolean more;
+    boolean shouldResumeFetching;
     synchronized (lock) {
       if (failure != null) {
         throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);
@@ -294,9 +294,9 @@ public final class ExchangeClient implements AutoCloseable {
         return null;
       }
       bufferedBytes -= page.bytes();
-      more = full && bufferedBytes < limitBytes.getAsLong();
+      shouldResumeFetching = full && bufferedBytes < limitBytes.getAsLong();
     }
-    if (more) {
+    if (shouldResumeFetching) {
       fetchMore();
     }
     try {

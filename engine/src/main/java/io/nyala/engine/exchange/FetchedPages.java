@@ -18,17 +18,17 @@ public record FetchedPages(List<Page> pages, boolean finished) {
   /**
    * Encodes the answer to a fetch of another process.
    *
-   * @param atOnce whether the pages were available without waiting, so that the consumer can
-   *     measure the speed of the network
+   * @param wasReadyImmediately whether the pages were available without waiting, so that the
+   *     consumer can measure the speed of the network
    */
-  public ByteBuffer encode(boolean atOnce) {
+  public ByteBuffer encode(boolean wasReadyImmediately) {
     long bytes = 16;
     for (Page page : pages) {
       bytes += page.bytes() + 10;
     }
     WireWriter out = new WireWriter(Math.toIntExact(bytes));
     write(out);
-    out.writeBoolean(atOnce);
+    out.writeBoolean(wasReadyImmediately);
     return out.toByteBuffer();
   }
 

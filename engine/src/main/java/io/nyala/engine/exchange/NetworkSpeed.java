@@ -32,8 +32,8 @@ public final class NetworkSpeed {
   /** Returns the measured speed, or 0 if it is not known yet. */
   public synchronized long bytesPerSecond() {
     long fastest = 0;
-    for (long one : bytesPerSecondSamples) {
-      fastest = Math.max(fastest, one);
+    for (long sample : bytesPerSecondSamples) {
+      fastest = Math.max(fastest, sample);
     }
     return fastest;
   }

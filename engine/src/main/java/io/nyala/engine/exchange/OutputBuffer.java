@@ -141,13 +141,15 @@ public final class OutputBuffer implements TaskOutput {
 
   /** Adds a batch without lazy columns for all consumers. */
   public void addToAll(VectorBatch batch) {
-    List<ConsumerQueue> here = partitions.stream().filter(partition -> partition.local).toList();
-    if (!here.isEmpty()) {
-      add(here, Page.of(batch));
+    List<ConsumerQueue> localConsumers =
+        partitions.stream().filter(partition -> partition.local).toList();
+    if (!localConsumers.isEmpty()) {
+      add(localConsumers, Page.of(batch));
     }
-    if (here.size() < partitions.size()) {
-      List<ConsumerQueue> elsewhere = partitions.stream().filter(other -> !other.local).toList();
-      add(elsewhere, encode(batch, elsewhere));
+    if (localConsumers.size() < partitions.size()) {
+      List<ConsumerQueue> remoteConsumers =
+          partitions.stream().filter(other -> !other.local).toList();
+      add(remoteConsumers, encode(batch, remoteConsumers));
     }
   }
 
@@ -264,9 +266,9 @@ public final class OutputBuffer implements TaskOutput {
       } else if (isReady(partition)) {
         result = CompletableFuture.completedFuture(collectPages(partition, maxBytes));
       } else {
-        CompletableFuture<FetchedPages> former = partition.waitingFetch;
-        if (former != null) {
-          completions.add(() -> former.complete(FetchedPages.NOTHING_YET));
+        CompletableFuture<FetchedPages> previousFetch = partition.waitingFetch;
+        if (previousFetch != null) {
+          completions.add(() -> previousFetch.complete(FetchedPages.NOTHING_YET));
         }
         CompletableFuture<FetchedPages> waiter = new CompletableFuture<>();
         partition.waitingFetch = waiter;

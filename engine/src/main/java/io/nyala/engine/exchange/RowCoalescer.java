@@ -87,27 +87,30 @@ public final class RowCoalescer {
     memory.set(heldBytes);
   }
 
-  private void add(int to, VectorBatch rows) {
+  private void add(int receiverIndex, VectorBatch rows) {
     long bytes = CopiedRowSize.bytes(rows);
-    if (heldRows[to] > 0 && heldRows[to] + rows.size() > rowsPerFullBatch(to, rows.size(), bytes)) {
-      send(to);
+    if (heldRows[receiverIndex] > 0
+        && heldRows[receiverIndex] + rows.size()
+            > rowsPerFullBatch(receiverIndex, rows.size(), bytes)) {
+      send(receiverIndex);
     }
-    int most = memory.batchRows(batchRows, bytes, rows.size());
-    if (rows.size() > most) {
-      if (heldRows[to] > 0) {
-        send(to); // the held rows are older and must be sent first
+    int maxRows = memory.batchRows(batchRows, bytes, rows.size());
+    if (rows.size() > maxRows) {
+      if (heldRows[receiverIndex] > 0) {
+        send(receiverIndex); // the held rows are older and must be sent first
       }
-      for (int from = 0; from < rows.size(); from += most) {
-        receiver.receive(to, Selection.range(rows, from, Math.min(most, rows.size() - from)));
+      for (int from = 0; from < rows.size(); from += maxRows) {
+        receiver.receive(
+            receiverIndex, Selection.range(rows, from, Math.min(maxRows, rows.size() - from)));
       }
       return;
     }
-    boolean first = heldRows[to] == 0;
-    heldBatches.get(to).add(rows);
-    heldRows[to] += rows.size();
-    copiedBytes[to] += bytes;
-    if (heldRows[to] >= batchRows / (first ? MIN_BATCH_DIVISOR : 2)) {
-      send(to);
+    boolean first = heldRows[receiverIndex] == 0;
+    heldBatches.get(receiverIndex).add(rows);
+    heldRows[receiverIndex] += rows.size();
+    copiedBytes[receiverIndex] += bytes;
+    if (heldRows[receiverIndex] >= batchRows / (first ? MIN_BATCH_DIVISOR : 2)) {
+      send(receiverIndex);
     }
   }
 
@@ -115,26 +118,27 @@ public final class RowCoalescer {
    * Returns the number of rows in a full batch that combines these rows with those held for the
    * receiver.
    */
-  private int rowsPerFullBatch(int to, int rows, long bytes) {
-    return memory.batchRows(batchRows, copiedBytes[to] + bytes, heldRows[to] + rows);
+  private int rowsPerFullBatch(int receiverIndex, int rows, long bytes) {
+    return memory.batchRows(
+        batchRows, copiedBytes[receiverIndex] + bytes, heldRows[receiverIndex] + rows);
   }
 
-  private void send(int to) {
-    List<VectorBatch> batches = heldBatches.get(to);
+  private void send(int receiverIndex) {
+    List<VectorBatch> batches = heldBatches.get(receiverIndex);
     VectorBatch rows = batches.size() == 1 ? batches.get(0) : BatchConcatenation.of(batches);
     batches.clear();
-    heldRows[to] = 0;
-    copiedBytes[to] = 0;
-    receiver.receive(to, rows);
+    heldRows[receiverIndex] = 0;
+    copiedBytes[receiverIndex] = 0;
+    receiver.receive(receiverIndex, rows);
   }
 
   /** Releases the memory if no rows are held back, and sends all rows if the limit is reached. */
   private void releaseOrFlush() {
-    boolean any = false;
+    boolean hasHeldRows = false;
     for (int rows : heldRows) {
-      any |= rows > 0;
+      hasHeldRows |= rows > 0;
     }
-    if (!any || heldBytes >= limitBytes) {
+    if (!hasHeldRows || heldBytes >= limitBytes) {
       flush();
     }
   }

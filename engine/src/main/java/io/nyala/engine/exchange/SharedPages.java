@@ -114,8 +114,8 @@ public final class SharedPages implements TaskOutput {
     if (target == null || spill == null) {
       return Operator.NOT_BLOCKED;
     }
-    SpillFile open = target;
-    return spill.submit(() -> write(open, batch));
+    SpillFile spillFile = target;
+    return spill.submit(() -> write(spillFile, batch));
   }
 
   private void write(SpillFile target, VectorBatch batch) {
@@ -153,12 +153,12 @@ public final class SharedPages implements TaskOutput {
   }
 
   private SpillFile getOrCreateFile(OperatorStatistics statistics) {
-    SpillFile open = file;
-    if (open == null) {
-      open = requireNonNull(spill).create(statistics, cancellation);
-      file = open;
+    SpillFile spillFile = file;
+    if (spillFile == null) {
+      spillFile = requireNonNull(spill).create(statistics, cancellation);
+      file = spillFile;
     }
-    return open;
+    return spillFile;
   }
 
   /**
@@ -200,29 +200,29 @@ public final class SharedPages implements TaskOutput {
 
   private CompletableFuture<FetchedPages> answerFetch(
       ReaderState reader, long token, long maxBytes, Duration wait, List<Runnable> completions) {
-    long inMemory = firstMemoryToken + memoryPages.size();
-    if (token < reader.token || token > inMemory + blocksOnDisk) {
+    long firstDiskToken = firstMemoryToken + memoryPages.size();
+    if (token < reader.token || token > firstDiskToken + blocksOnDisk) {
       throw WireReader.malformed(
           "fetch from page " + token + " by a reader whose next page is " + reader.token);
     }
     reader.token = token;
-    if (token < inMemory) {
+    if (token < firstDiskToken) {
       FetchedPages pages = collectPages(token, maxBytes);
       dropAcknowledgedPages();
       return CompletableFuture.completedFuture(pages);
     }
     dropAcknowledgedPages();
     SpillFile source = file;
-    if (source != null && token < inMemory + blocksOnDisk) {
-      return readFromDisk(source, reader, token, token - inMemory);
+    if (source != null && token < firstDiskToken + blocksOnDisk) {
+      return readFromDisk(source, reader, token, token - firstDiskToken);
     }
     if (noMorePages) {
       finishReader(reader);
       return endOfPages();
     }
-    CompletableFuture<FetchedPages> former = reader.waitingFetch;
-    if (former != null) {
-      completions.add(() -> former.complete(FetchedPages.NOTHING_YET));
+    CompletableFuture<FetchedPages> previousFetch = reader.waitingFetch;
+    if (previousFetch != null) {
+      completions.add(() -> previousFetch.complete(FetchedPages.NOTHING_YET));
     }
     CompletableFuture<FetchedPages> waiter = new CompletableFuture<>();
     reader.waitingFetch = waiter;
@@ -249,11 +249,11 @@ public final class SharedPages implements TaskOutput {
 
   /** Frees the pages that all readers have acknowledged. */
   private void dropAcknowledgedPages() {
-    long least = Long.MAX_VALUE;
+    long lowestToken = Long.MAX_VALUE;
     for (ReaderState reader : readers) {
-      least = reader.done ? least : Math.min(least, reader.token);
+      lowestToken = reader.done ? lowestToken : Math.min(lowestToken, reader.token);
     }
-    while (firstMemoryToken < least && !memoryPages.isEmpty()) {
+    while (firstMemoryToken < lowestToken && !memoryPages.isEmpty()) {
       Page page = memoryPages.remove();
       firstMemoryToken++;
       memoryBytes -= page.bytes();
@@ -263,18 +263,18 @@ public final class SharedPages implements TaskOutput {
 
   private CompletableFuture<FetchedPages> readFromDisk(
       SpillFile source, ReaderState reader, long token, long block) {
-    DiskPosition place = reader.lastReadPosition;
+    DiskPosition diskPosition = reader.lastReadPosition;
     if (reader.nextReadPosition != null && reader.nextReadPosition.token() == token) {
-      place = reader.nextReadPosition;
+      diskPosition = reader.nextReadPosition;
     } else if (block == 0) {
-      place = new DiskPosition(token, 0);
+      diskPosition = new DiskPosition(token, 0);
     }
-    if (place == null || place.token() != token) {
+    if (diskPosition == null || diskPosition.token() != token) {
       throw WireReader.malformed("fetch of page " + token + " out of order");
     }
-    reader.lastReadPosition = place;
+    reader.lastReadPosition = diskPosition;
     return source
-        .read(block, place.position())
+        .read(block, diskPosition.position())
         .thenApply(
             read -> {
               if (read == null) {
@@ -349,9 +349,9 @@ public final class SharedPages implements TaskOutput {
     memoryPages.clear();
     memoryBytes = 0;
     memory.close();
-    SpillFile open = file;
-    if (open != null) {
-      open.close();
+    SpillFile spillFile = file;
+    if (spillFile != null) {
+      spillFile.close();
     }
   }
 

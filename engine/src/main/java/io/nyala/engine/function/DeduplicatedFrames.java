@@ -50,20 +50,22 @@ final class DeduplicatedFrames {
         call.condition().isPresent()
             ? DecodedColumn.of(batch.column(call.condition().getAsInt()))
             : null;
-    int[] sent = new int[batch.size()];
-    int[] valueOf = new int[batch.size()];
-    Map<Long, Integer> known = new HashMap<>();
-    for (int row = 0; row < valueOf.length; row++) {
-      boolean wanted = condition == null || isTrue(condition, row);
-      int next = known.size();
+    int[] distinctRows = new int[batch.size()];
+    int[] distinctIndexByRow = new int[batch.size()];
+    Map<Long, Integer> indexByKey = new HashMap<>();
+    for (int row = 0; row < distinctIndexByRow.length; row++) {
+      boolean isSelected = condition == null || isTrue(condition, row);
+      int next = indexByKey.size();
       // The key is the frame's id with the row's condition in the lowest bit.
-      Integer place = known.putIfAbsent(2L * frames.ids()[row] + (wanted ? 1 : 0), next);
-      if (place == null) {
-        sent[next] = row;
+      Integer existingIndex =
+          indexByKey.putIfAbsent(2L * frames.ids()[row] + (isSelected ? 1 : 0), next);
+      if (existingIndex == null) {
+        distinctRows[next] = row;
       }
-      valueOf[row] = place == null ? next : place;
+      distinctIndexByRow[row] = existingIndex == null ? next : existingIndex;
     }
-    return new DeduplicatedFrames(Arrays.copyOf(sent, known.size()), valueOf);
+    return new DeduplicatedFrames(
+        Arrays.copyOf(distinctRows, indexByKey.size()), distinctIndexByRow);
   }
 
   private static boolean isTrue(DecodedColumn condition, int row) {

@@ -74,7 +74,7 @@ final class FunctionProcess {
       throw functionFailed(
           "Cannot start a worker process for user-defined functions: " + e.getMessage(), e);
     }
-    worker.thread("log", worker::readErrorOutput);
+    worker.startThread("log", worker::readErrorOutput);
     DataInputStream in =
         new DataInputStream(new BufferedInputStream(worker.process.getInputStream(), BUFFER_BYTES));
     DataOutputStream out =
@@ -95,18 +95,20 @@ final class FunctionProcess {
     } catch (IOException e) {
       worker.kill(functionFailed("The worker process was stopped while it started", e));
       throw functionFailed(
-          "A worker process for user-defined functions did not start: " + worker.logText(), e);
+          "A worker process for user-defined functions did not start: "
+              + worker.startupErrorMessage(),
+          e);
     }
-    worker.thread("writer", () -> worker.writeRequests(out));
-    worker.thread("reader", () -> worker.readReplies(in));
+    worker.startThread("writer", () -> worker.writeRequests(out));
+    worker.startThread("reader", () -> worker.readReplies(in));
     return worker;
   }
 
-  static NyalaException functionFailed(String text, @Nullable Throwable cause) {
-    return new NyalaException(ErrorCode.USER_FUNCTION_FAILED, text, cause);
+  static NyalaException functionFailed(String message, @Nullable Throwable cause) {
+    return new NyalaException(ErrorCode.USER_FUNCTION_FAILED, message, cause);
   }
 
-  private void thread(String name, Runnable body) {
+  private void startThread(String name, Runnable body) {
     DaemonThreads.create(body, "udf-" + name + "-" + process.pid()).start();
   }
 
@@ -149,13 +151,13 @@ final class FunctionProcess {
   /** Ends the worker if a request has waited longer than the timeout. */
   void checkTimeout(long nowNanos) {
     long limit = config.timeout().toNanos();
-    boolean late;
+    boolean isTimedOut;
     synchronized (lock) {
-      late =
+      isTimedOut =
           pendingByEvaluation.values().stream()
               .anyMatch(queue -> nowNanos - queue.getFirst().sentNanos > limit);
     }
-    if (late) {
+    if (isTimedOut) {
       kill(
           functionFailed(
               "A user-defined function did not finish a batch of rows within "
@@ -274,7 +276,7 @@ final class FunctionProcess {
     }
   }
 
-  private String logText() {
+  private String startupErrorMessage() {
     synchronized (startupOutput) {
       return startupOutput.isEmpty()
           ? "it wrote no error message"

@@ -24,8 +24,8 @@ final class FunctionProcessCommand {
     this.config = config;
   }
 
-  Process start(int jars) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(commandLine(jars));
+  Process start(int jarCount) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(commandLine(jarCount));
     builder.environment().clear();
     builder
         .environment()
@@ -53,7 +53,7 @@ final class FunctionProcessCommand {
     }
   }
 
-  private List<String> commandLine(int jars) throws IOException {
+  private List<String> commandLine(int jarCount) throws IOException {
     long kilobytes = config.memoryMegabytes() * 1024L + OVERHEAD_KILOBYTES;
     List<String> words = new ArrayList<>(config.osCommand());
     words.addAll(
@@ -87,7 +87,7 @@ final class FunctionProcessCommand {
       words.add("-Djava.security.manager=allow");
     }
     words.addAll(
-        List.of("-cp", classPath(), "io.nyala.udf.worker.WorkerMain", Integer.toString(jars)));
+        List.of("-cp", classPath(), "io.nyala.udf.worker.WorkerMain", Integer.toString(jarCount)));
     return words;
   }
 
@@ -100,9 +100,9 @@ final class FunctionProcessCommand {
     if (!Files.isDirectory(directory)) {
       return config.library();
     }
-    try (Stream<Path> jars = Files.list(directory)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return String.join(
-          ":", jars.map(Path::toString).filter(name -> name.endsWith(".jar")).sorted().toList());
+          ":", files.map(Path::toString).filter(name -> name.endsWith(".jar")).sorted().toList());
     }
   }
 }

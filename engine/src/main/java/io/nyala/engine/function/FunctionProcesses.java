@@ -82,10 +82,10 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
       String user,
       String queryId,
       CancellationToken cancellation) {
-    SignatureKey question = new SignatureKey(function, kind, arguments);
-    Signature known = signatures.get(question);
-    if (known != null) {
-      return known;
+    SignatureKey cacheKey = new SignatureKey(function, kind, arguments);
+    Signature cached = signatures.get(cacheKey);
+    if (cached != null) {
+      return cached;
     }
     // The time zone does not affect the signature, so UTC is sent.
     Signature signature =
@@ -100,16 +100,16 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     if (signatures.size() >= MAX_CACHE_ENTRIES) {
       signatures.clear();
     }
-    signatures.put(question, signature);
+    signatures.put(cacheKey, signature);
     return signature;
   }
 
   @Override
   public Documentation documentation(
       UserFunction function, String user, String queryId, CancellationToken cancellation) {
-    Documentation known = documentations.get(function);
-    if (known != null) {
-      return known;
+    Documentation cached = documentations.get(function);
+    if (cached != null) {
+      return cached;
     }
     WireWriter name = new WireWriter();
     name.writeString(function.className());
@@ -133,14 +133,14 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
       WireWriter body) {
     WorkerLease lease = lease(user, queryId, function.resources());
     int evaluation = lease.nextEvaluationId();
-    CancellationToken.Registration ending = cancellation.onCancel(lease::cancel);
+    CancellationToken.Registration cancelRegistration = cancellation.onCancel(lease::cancel);
     try {
       return new WireReader(lease.request(kind, evaluation, body).join());
     } catch (CompletionException e) {
       cancellation.check();
       throw withFunctionName(function, e);
     } finally {
-      ending.close();
+      cancelRegistration.close();
       lease.close(evaluation);
       release(lease);
     }
@@ -162,9 +162,9 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return cause instanceof NyalaException known
+    return cause instanceof NyalaException error
         ? new NyalaException(
-            known.code(), "Function " + function.name() + ": " + known.getMessage(), known)
+            error.code(), "Function " + function.name() + ": " + error.getMessage(), error)
         : new NyalaException(
             ErrorCode.INTERNAL_ERROR, "Function " + function.name() + " failed", cause);
   }
@@ -222,14 +222,14 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
 
   /** Fails if a user already holds half of the workers. The caller holds the lock. */
   private void checkUserWorkerLimit(String user) {
-    long taken = leases.keySet().stream().filter(key -> key.user().equals(user)).count();
-    if (taken >= (config.maxWorkers() + 1) / 2) {
+    long workersInUse = leases.keySet().stream().filter(key -> key.user().equals(user)).count();
+    if (workersInUse >= (config.maxWorkers() + 1) / 2) {
       throw new NyalaException(
           ErrorCode.QUEUE_FULL,
           "Queries of user "
               + user
               + " use "
-              + taken
+              + workersInUse
               + " worker processes for user-defined functions. The limit for one user is half of"
               + " nyala.udf.workers; try again when one of the queries has ended");
     }
@@ -320,23 +320,23 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
   /**
    * Ends workers whose requests have timed out, and workers that have been idle for too long.
    *
-   * @param now the current value of {@link System#nanoTime}
+   * @param nowNanos the current value of {@link System#nanoTime}
    */
-  void endExpiredWorkers(long now) {
+  void endExpiredWorkers(long nowNanos) {
     List<WorkerLease> busy;
     List<FunctionProcess> unused = new ArrayList<>();
     synchronized (lock) {
       busy = List.copyOf(leases.values());
       idleWorkers.removeIf(
           waiting -> {
-            boolean old = now - waiting.sinceNanos > config.idleTimeout().toNanos();
-            if (old) {
+            boolean isExpired = nowNanos - waiting.sinceNanos > config.idleTimeout().toNanos();
+            if (isExpired) {
               unused.add(waiting.worker);
             }
-            return old || waiting.worker.hasEnded();
+            return isExpired || waiting.worker.hasEnded();
           });
     }
-    busy.forEach(lease -> lease.checkTimeout(now));
+    busy.forEach(lease -> lease.checkTimeout(nowNanos));
     unused.forEach(
         worker -> worker.kill(FunctionProcess.functionFailed("The worker process was idle", null)));
   }
@@ -354,8 +354,8 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     watchdog.shutdownNow();
     busy.forEach(WorkerLease::cancel);
     waiting.forEach(
-        one ->
-            one.worker.kill(FunctionProcess.functionFailed("The server is shutting down", null)));
+        idle ->
+            idle.worker.kill(FunctionProcess.functionFailed("The server is shutting down", null)));
     starters.shutdownNow();
   }
 }

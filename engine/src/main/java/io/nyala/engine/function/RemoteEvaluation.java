@@ -67,27 +67,28 @@ final class RemoteEvaluation implements Evaluation {
 
   @Override
   public CompletableFuture<Vector> evaluate(VectorBatch batch) {
-    DeduplicatedFrames shared = DeduplicatedFrames.of(call, batch);
-    return shared == null
+    DeduplicatedFrames frames = DeduplicatedFrames.of(call, batch);
+    return frames == null
         ? evaluate(batch, null, batch.size())
-        : evaluate(batch, shared.distinctRows(), shared.distinctRows().length)
-            .thenApply(shared::expandToAllRows);
+        : evaluate(batch, frames.distinctRows(), frames.distinctRows().length)
+            .thenApply(frames::expandToAllRows);
   }
 
   /**
    * Sends the arguments of the selected rows to the worker, and returns a future of the results.
    *
-   * @param chosen positions of the rows to evaluate; null for all rows
+   * @param positions positions of the rows to evaluate; null for all rows
    */
-  private CompletableFuture<Vector> evaluate(VectorBatch batch, int @Nullable [] chosen, int rows) {
+  private CompletableFuture<Vector> evaluate(
+      VectorBatch batch, int @Nullable [] positions, int rows) {
     WireWriter body = new WireWriter(rows * 8 * Math.max(1, call.arguments().size()));
     body.writeCount(rows);
     body.writeBoolean(call.condition().isPresent());
     call.condition()
-        .ifPresent(column -> ColumnWire.write(body, batch.column(column), chosen, rows));
+        .ifPresent(column -> ColumnWire.write(body, batch.column(column), positions, rows));
     for (Expression argument : call.arguments()) {
       if (argument instanceof ColumnReference column) {
-        ColumnWire.write(body, batch.column(column.index()), chosen, rows);
+        ColumnWire.write(body, batch.column(column.index()), positions, rows);
       }
     }
     CompletableFuture<ByteBuffer> reply = lease.request(Kind.ROWS, evaluationId, body);

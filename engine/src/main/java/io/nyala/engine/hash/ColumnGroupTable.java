@@ -55,7 +55,7 @@ final class ColumnGroupTable implements GroupTable {
     probe(keys, count, result, false);
   }
 
-  private void probe(DecodedColumn[] keys, int count, int[] result, boolean add) {
+  private void probe(DecodedColumn[] keys, int count, int[] result, boolean addsNewKeys) {
     long[] rowHashes = new long[count];
     ColumnHash.hashRows(keys, count, rowHashes);
     int mask = slots.length - 1;
@@ -85,7 +85,7 @@ final class ColumnGroupTable implements GroupTable {
         if (entry != 0) {
           candidates[candidateCount] = entry - 1;
           pending[candidateCount++] = row;
-        } else if (add) {
+        } else if (addsNewKeys) {
           slots[slot] = size + 1;
           hashes.set(size, hash);
           result[row] = size++;
@@ -120,15 +120,15 @@ final class ColumnGroupTable implements GroupTable {
     for (int i = 0; i < keys.length; i++) {
       groups.column(i).match(candidates, keys[i], pending, count, NullMatch.EQUAL, matches);
     }
-    int left = 0;
+    int remaining = 0;
     for (int k = 0; k < count; k++) {
       if (matches[k]) {
         result[pending[k]] = candidates[k];
       } else {
-        pending[left++] = pending[k];
+        pending[remaining++] = pending[k];
       }
     }
-    return left;
+    return remaining;
   }
 
   private static int slot(long hash, int mask) {

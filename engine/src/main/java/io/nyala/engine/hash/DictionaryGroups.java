@@ -57,23 +57,23 @@ final class DictionaryGroups {
       groupByCombination = new int[combinations];
     }
     computeCombinationCodes(keys, count);
-    int[] firsts = new int[combinations];
-    int open = 0;
+    int[] firstRows = new int[combinations];
+    int lookupCount = 0;
     for (int i = 0; i < count; i++) {
       if (groupByCombination[codes[i]] == NOT_LOOKED_UP) {
         groupByCombination[codes[i]] = LOOKUP_PENDING;
-        firsts[open++] = i;
+        firstRows[lookupCount++] = i;
       }
     }
-    if (open > 0) {
+    if (lookupCount > 0) {
       DecodedColumn[] selected = new DecodedColumn[keys.length];
       for (int k = 0; k < keys.length; k++) {
-        selected[k] = keys[k].select(firsts, open);
+        selected[k] = keys[k].select(firstRows, lookupCount);
       }
-      int[] found = new int[open];
-      rowByRow.assign(selected, open, found);
-      for (int i = 0; i < open; i++) {
-        groupByCombination[codes[firsts[i]]] = found[i] + 1;
+      int[] found = new int[lookupCount];
+      rowByRow.assign(selected, lookupCount, found);
+      for (int i = 0; i < lookupCount; i++) {
+        groupByCombination[codes[firstRows[i]]] = found[i] + 1;
       }
     }
     for (int i = 0; i < count; i++) {

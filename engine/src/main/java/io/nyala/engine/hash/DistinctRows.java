@@ -13,16 +13,16 @@ public final class DistinctRows {
    * @return the number of new keys
    */
   public static int findFirstOccurrences(
-      GroupTable seen, DecodedColumn[] keys, int count, int[] positions) {
+      GroupTable seenKeys, DecodedColumn[] keys, int count, int[] positions) {
     int[] groups = new int[count];
-    int next = seen.size();
-    seen.assign(keys, count, groups);
-    boolean[] taken = new boolean[seen.size() - next];
+    int firstNewGroup = seenKeys.size();
+    seenKeys.assign(keys, count, groups);
+    boolean[] isReported = new boolean[seenKeys.size() - firstNewGroup];
     int rows = 0;
     for (int i = 0; i < count; i++) {
-      int fresh = groups[i] - next;
-      if (fresh >= 0 && !taken[fresh]) {
-        taken[fresh] = true;
+      int newGroupIndex = groups[i] - firstNewGroup;
+      if (newGroupIndex >= 0 && !isReported[newGroupIndex]) {
+        isReported[newGroupIndex] = true;
         positions[rows++] = i;
       }
     }

@@ -40,8 +40,8 @@ final class LongGroupTable implements GroupTable {
     int[] ids = column.ids();
     int mask = slots.length - 1;
     int shift = Integer.numberOfLeadingZeros(mask) + 32;
-    boolean far = slots.length > CACHE_RESIDENT_SLOTS;
-    if (far) {
+    boolean exceedsCache = slots.length > CACHE_RESIDENT_SLOTS;
+    if (exceedsCache) {
       probeHomeSlots(values, ids, count, shift, groups);
     }
     for (int i = 0; i < count; i++) {
@@ -53,7 +53,7 @@ final class LongGroupTable implements GroupTable {
         groups[i] = nullGroup;
         continue;
       }
-      if (far && groups[i] >= 0) {
+      if (exceedsCache && groups[i] >= 0) {
         continue;
       }
       long key = values[p];
@@ -84,12 +84,12 @@ final class LongGroupTable implements GroupTable {
   private void probeHomeSlots(
       long[] values, int @Nullable [] ids, int count, int shift, int[] groups) {
     int[] entries = slots;
-    long[] present = slotKeys;
+    long[] keysBySlot = slotKeys;
     for (int i = 0; i < count; i++) {
       long key = values[ids == null ? i : ids[i]];
       int slot = (int) ((key * MULTIPLIER) >>> shift);
       int group = entries[slot] - 1; // an empty slot has key 0 and gives group -1
-      groups[i] = present[slot] == key ? group : -1;
+      groups[i] = keysBySlot[slot] == key ? group : -1;
     }
   }
 

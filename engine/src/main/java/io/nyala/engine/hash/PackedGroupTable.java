@@ -67,11 +67,11 @@ final class PackedGroupTable implements GroupTable {
   }
 
   private void assignRowByRow(DecodedColumn[] keys, int count, int[] groups) {
-    PrecomputedCodes made = precomputedCodes;
+    PrecomputedCodes precomputed = precomputedCodes;
     precomputedCodes = null;
     long[] packed =
-        made != null && made.keys() == keys && made.packing() == packing
-            ? made.codes()
+        precomputed != null && precomputed.keys() == keys && precomputed.packing() == packing
+            ? precomputed.codes()
             : fallbackTable == null ? packRows(keys, count) : null;
     if (packed != null) {
       packedTable.assign(asKeyColumns(packed), count, groups);
@@ -114,15 +114,16 @@ final class PackedGroupTable implements GroupTable {
     if (wider == null) {
       return null;
     }
-    LongGroupTable moved = new LongGroupTable();
+    LongGroupTable repackedTable = new LongGroupTable();
     for (int from = 0; present != null && from < packedTable.size(); from += GROUPS_PER_STEP) {
       int rows = Math.min(GROUPS_PER_STEP, packedTable.size() - from);
-      long[] again = requireNonNull(wider.pack(present.unpack(codesOfGroups(from, rows)), rows));
+      long[] repackedCodes =
+          requireNonNull(wider.pack(present.unpack(codesOfGroups(from, rows)), rows));
       // inserting in order preserves the group numbers
-      moved.assign(asKeyColumns(again), rows, new int[rows]);
+      repackedTable.assign(asKeyColumns(repackedCodes), rows, new int[rows]);
     }
     packing = wider;
-    packedTable = moved;
+    packedTable = repackedTable;
     return wider;
   }
 
@@ -159,12 +160,12 @@ final class PackedGroupTable implements GroupTable {
     } else if (present == null) {
       Arrays.fill(groups, 0, count, -1);
     } else {
-      long[] missing = new long[count];
+      long[] misfits = new long[count];
       DecodedColumn[] numbers = requireNonNull(PackedKeys.toNumbers(keys, count, true));
       packedTable.find(
-          asKeyColumns(present.packAndMarkMisfits(numbers, count, missing)), count, groups);
+          asKeyColumns(present.packAndMarkMisfits(numbers, count, misfits)), count, groups);
       for (int i = 0; i < count; i++) {
-        groups[i] |= (int) (missing[i] >> 63);
+        groups[i] |= (int) (misfits[i] >> 63);
       }
     }
   }
@@ -193,8 +194,8 @@ final class PackedGroupTable implements GroupTable {
     DecodedColumn[] numbers = present.unpack(packed);
     for (int k = 0; k < keys.length; k++) {
       LongVector values = (LongVector) numbers[k].base();
-      boolean text = types.get(k).physical() == PhysicalKind.BYTES;
-      keys[k] = text ? PackedKeys.toStrings(values) : values;
+      boolean isString = types.get(k).physical() == PhysicalKind.BYTES;
+      keys[k] = isString ? PackedKeys.toStrings(values) : values;
     }
     return keys;
   }

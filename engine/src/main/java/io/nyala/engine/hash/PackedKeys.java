@@ -36,9 +36,9 @@ final class PackedKeys {
     /** Adds the bits of this key to each code. Returns false if a value does not fit. */
     boolean add(DecodedColumn key, int count, long[] codes) {
       if (key.ids() != null || key.nulls() != null) {
-        long[] missing = new long[count];
-        addAndMarkMisfits(key, count, codes, missing);
-        return Arrays.stream(missing).noneMatch(row -> row < 0);
+        long[] misfits = new long[count];
+        addAndMarkMisfits(key, count, codes, misfits);
+        return Arrays.stream(misfits).noneMatch(row -> row < 0);
       }
       long[] values = ((LongVector) key.base()).values();
       long range = range();
@@ -55,15 +55,15 @@ final class PackedKeys {
     /**
      * Adds the bits of this key to each code, and marks the rows whose values do not fit.
      *
-     * @param missing receives a negative number for each row whose value does not fit
+     * @param misfits receives a negative number for each row whose value does not fit
      */
-    void addAndMarkMisfits(DecodedColumn key, int count, long[] codes, long[] missing) {
+    void addAndMarkMisfits(DecodedColumn key, int count, long[] codes, long[] misfits) {
       long[] values = ((LongVector) key.base()).values();
       long range = range();
       for (int i = 0; i < count; i++) {
         if (!key.isNull(i)) {
           long offset = values[key.basePosition(i)] - minValue;
-          missing[i] |= offset | (range - offset);
+          misfits[i] |= offset | (range - offset);
           codes[i] |= (offset + 1) << shift;
         }
       }
@@ -122,29 +122,30 @@ final class PackedKeys {
   static @Nullable PackedKeys of(Bounds bounds) {
     int keys = bounds.minValues.length;
     int[] bits = new int[keys];
-    int free = Long.SIZE;
+    int freeBits = Long.SIZE;
     for (int k = 0; k < keys; k++) {
       long range =
           bounds.minValues[k] > bounds.maxValues[k] ? 0 : bounds.maxValues[k] - bounds.minValues[k];
       bits[k] = range < 0 ? Long.SIZE : Long.SIZE - Long.numberOfLeadingZeros(range + 1);
-      free -= bits[k];
-      if (bits[k] > MAX_BITS || free < 0) {
+      freeBits -= bits[k];
+      if (bits[k] > MAX_BITS || freeBits < 0) {
         return null;
       }
     }
-    KeyBits[] places = new KeyBits[keys];
+    KeyBits[] layouts = new KeyBits[keys];
     int shift = 0;
     for (int k = 0; k < keys; k++) {
-      int width = Math.min(MAX_BITS, bits[k] + Math.min(SPARE_BITS, free / keys));
+      int width = Math.min(MAX_BITS, bits[k] + Math.min(SPARE_BITS, freeBits / keys));
       long range = Math.max(0, bounds.maxValues[k] - bounds.minValues[k]);
       // Centers the known values in the range that the bits can hold. If the minimum overflows, the
       // overflow cancels out when offsets are computed.
       long room = (1L << width) - 2 - range;
-      long least = bounds.minValues[k] > bounds.maxValues[k] ? 0 : bounds.minValues[k] - room / 2;
-      places[k] = new KeyBits(least, width, shift);
+      long minValue =
+          bounds.minValues[k] > bounds.maxValues[k] ? 0 : bounds.minValues[k] - room / 2;
+      layouts[k] = new KeyBits(minValue, width, shift);
       shift += width;
     }
-    return new PackedKeys(places);
+    return new PackedKeys(layouts);
   }
 
   /** Returns whether columns of these types can be converted to numbers. */
@@ -158,31 +159,33 @@ final class PackedKeys {
    * Converts the keys to numbers. The number of a string consists of a 1 bit followed by the
    * string's bytes.
    *
-   * @param anyLength if true, a string of more than seven bytes is converted to 0, which differs
-   *     from the number of every shorter string
-   * @return null if a string has more than seven bytes and {@code anyLength} is false
+   * @param allowsLongStrings if true, a string of more than seven bytes is converted to 0, which
+   *     differs from the number of every shorter string
+   * @return null if a string has more than seven bytes and {@code allowsLongStrings} is false
    */
-  static DecodedColumn @Nullable [] toNumbers(DecodedColumn[] keys, int count, boolean anyLength) {
+  static DecodedColumn @Nullable [] toNumbers(
+      DecodedColumn[] keys, int count, boolean allowsLongStrings) {
     DecodedColumn[] numbers = keys.clone();
     for (int k = 0; k < keys.length; k++) {
-      if (keys[k].base() instanceof BytesVector texts) {
+      if (keys[k].base() instanceof BytesVector strings) {
         int[] ids = keys[k].ids();
-        boolean byEntry = ids != null && texts.size() <= count;
-        int size = byEntry ? texts.size() : count;
+        boolean convertsDictionary = ids != null && strings.size() <= count;
+        int size = convertsDictionary ? strings.size() : count;
         long[] values = new long[size];
-        boolean[] nulls = texts.nulls() == null ? null : new boolean[size];
+        boolean[] nulls = strings.nulls() == null ? null : new boolean[size];
         for (int i = 0; i < size; i++) {
-          int p = byEntry || ids == null ? i : ids[i];
-          if (nulls != null && texts.isNull(p)) {
+          int p = convertsDictionary || ids == null ? i : ids[i];
+          if (nulls != null && strings.isNull(p)) {
             nulls[i] = true;
-          } else if (texts.lengths()[p] < Long.BYTES) {
-            values[i] = stringToNumber(texts.data(), texts.starts()[p], texts.lengths()[p]);
-          } else if (!anyLength) {
+          } else if (strings.lengths()[p] < Long.BYTES) {
+            values[i] = stringToNumber(strings.data(), strings.starts()[p], strings.lengths()[p]);
+          } else if (!allowsLongStrings) {
             return null;
           }
         }
         numbers[k] =
-            new DecodedColumn(new LongVector(size, nulls, values), byEntry ? ids : null, count);
+            new DecodedColumn(
+                new LongVector(size, nulls, values), convertsDictionary ? ids : null, count);
       }
     }
     return numbers;
@@ -209,12 +212,12 @@ final class PackedKeys {
   /**
    * Returns the codes of the rows, and marks the rows whose values do not fit.
    *
-   * @param missing receives a negative number for each row whose values do not fit
+   * @param misfits receives a negative number for each row whose values do not fit
    */
-  long[] packAndMarkMisfits(DecodedColumn[] numbers, int count, long[] missing) {
+  long[] packAndMarkMisfits(DecodedColumn[] numbers, int count, long[] misfits) {
     long[] codes = new long[count];
     for (int k = 0; k < keyBits.length; k++) {
-      keyBits[k].addAndMarkMisfits(numbers[k], count, codes, missing);
+      keyBits[k].addAndMarkMisfits(numbers[k], count, codes, misfits);
     }
     return codes;
   }
@@ -222,7 +225,7 @@ final class PackedKeys {
   /** Returns the numbers from which the codes were made. */
   DecodedColumn[] unpack(long[] codes) {
     return Arrays.stream(keyBits)
-        .map(place -> DecodedColumn.of(place.unpackValues(codes)))
+        .map(layout -> DecodedColumn.of(layout.unpackValues(codes)))
         .toArray(DecodedColumn[]::new);
   }
 

@@ -235,9 +235,9 @@ public final class MemoryPool implements MemoryContext {
     return text.toString();
   }
 
-  private void describe(int depth, long smallest, StringBuilder text) {
+  private void describe(int depth, long minBytes, StringBuilder text) {
     long held = reserved.get();
-    if (held < smallest) {
+    if (held < minBytes) {
       return;
     }
     text.append("  ".repeat(depth)).append(name).append(": ").append(held);
@@ -245,16 +245,16 @@ public final class MemoryPool implements MemoryContext {
       text.append(" of ").append(limitBytes);
     }
     text.append(" bytes\n");
-    List<MemoryPool> below;
+    List<MemoryPool> childAccounts;
     synchronized (this) {
-      below = children == null ? List.of() : List.copyOf(children);
+      childAccounts = children == null ? List.of() : List.copyOf(children);
     }
     // copies the sizes, because they may change during the sort
     Map<MemoryPool, Long> sizes = new HashMap<>();
-    below.forEach(child -> sizes.put(child, child.reserved.get()));
+    childAccounts.forEach(child -> sizes.put(child, child.reserved.get()));
     sizes.entrySet().stream()
         .sorted(Map.Entry.<MemoryPool, Long>comparingByValue().reversed())
-        .forEach(child -> child.getKey().describe(depth + 1, smallest, text));
+        .forEach(child -> child.getKey().describe(depth + 1, minBytes, text));
   }
 
   /** Returns the number of accounts directly below this one that are still open. */
@@ -282,11 +282,11 @@ public final class MemoryPool implements MemoryContext {
 
   @Override
   public long effectiveLimit() {
-    long smallest = limitBytes;
+    long minBytes = limitBytes;
     for (MemoryPool pool = parent; pool != null; pool = pool.parent) {
-      smallest = Math.min(smallest, pool.limitBytes);
+      minBytes = Math.min(minBytes, pool.limitBytes);
     }
-    return smallest;
+    return minBytes;
   }
 
   /**
@@ -300,7 +300,7 @@ public final class MemoryPool implements MemoryContext {
 
   @Override
   public void close() {
-    List<MemoryPool> open;
+    List<MemoryPool> openChildren;
     synchronized (this) {
       if (closed) {
         return;
@@ -308,10 +308,10 @@ public final class MemoryPool implements MemoryContext {
       closed = true;
       releaseInAllAccounts(ownBytes);
       ownBytes = 0;
-      open = children == null ? List.of() : new ArrayList<>(children);
+      openChildren = children == null ? List.of() : new ArrayList<>(children);
       children = null;
     }
-    open.forEach(MemoryPool::close);
+    openChildren.forEach(MemoryPool::close);
     if (parent != null) {
       parent.removeChild(this);
     }

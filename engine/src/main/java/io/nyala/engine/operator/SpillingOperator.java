@@ -87,8 +87,8 @@ public abstract class SpillingOperator implements Operator {
    * write ends. The operator must not change the memory that is being written until {@link
    * #onWriteFinished} is called.
    */
-  protected final CompletableFuture<Void> beginWrite(CompletableFuture<Void> started) {
-    return pendingWrite.begin(started);
+  protected final CompletableFuture<Void> beginWrite(CompletableFuture<Void> write) {
+    return pendingWrite.begin(write);
   }
 
   protected final boolean isWriting() {
@@ -145,12 +145,13 @@ public abstract class SpillingOperator implements Operator {
 
   @Override
   public final void addInput(VectorBatch batch) {
-    int most = CopiedRowSize.maxRowsPerCopy(batch, memory);
-    for (int from = 0; !closed && from < batch.size(); from += most) {
-      boolean wanted = from == 0 || acceptsRows();
-      if (!wanted || !tryAdd(Selection.range(batch, from, Math.min(most, batch.size() - from)))) {
+    int maxRows = CopiedRowSize.maxRowsPerCopy(batch, memory);
+    for (int from = 0; !closed && from < batch.size(); from += maxRows) {
+      boolean canAccept = from == 0 || acceptsRows();
+      if (!canAccept
+          || !tryAdd(Selection.range(batch, from, Math.min(maxRows, batch.size() - from)))) {
         pendingBatch = Selection.loaded(Selection.range(batch, from, batch.size() - from));
-        if (wanted) {
+        if (canAccept) {
           var unused = startRevoke();
         }
         return;

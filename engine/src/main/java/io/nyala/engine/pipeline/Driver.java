@@ -76,13 +76,13 @@ public final class Driver implements AutoCloseable {
     long start = System.nanoTime();
     recordBlockedTime(start);
     long cpuStart = THREAD_BEAN.getCurrentThreadCpuTime();
-    long[] busy = new long[operators.size()];
+    long[] busyNanos = new long[operators.size()];
     CompletableFuture<Void> wait = Operator.NOT_BLOCKED;
     try {
       revokeIfMemoryShort();
       while (!isFinished()) {
         cancellation.check();
-        boolean moved = step(busy);
+        boolean moved = step(busyNanos);
         if (isFinished()) {
           break;
         }
@@ -92,27 +92,27 @@ public final class Driver implements AutoCloseable {
             break;
           }
         }
-        long worked = System.nanoTime() - start;
-        if (worked > nanos || (worked > MIN_RUN_NANOS && shouldYield.getAsBoolean())) {
+        long elapsedNanos = System.nanoTime() - start;
+        if (elapsedNanos > nanos || (elapsedNanos > MIN_RUN_NANOS && shouldYield.getAsBoolean())) {
           break;
         }
       }
-      flush(busy);
+      flush(busyNanos);
       if (!wait.isDone()) {
         blockedSinceNanos = System.nanoTime();
       }
       return wait;
     } finally {
-      recordTime(busy, THREAD_BEAN.getCurrentThreadCpuTime() - cpuStart);
+      recordTime(busyNanos, THREAD_BEAN.getCurrentThreadCpuTime() - cpuStart);
     }
   }
 
-  private void flush(long[] busy) {
+  private void flush(long[] busyNanos) {
     int last = operators.size() - 1;
     if (!isFinished()) {
       long before = System.nanoTime();
       operators.get(last).operator().flush();
-      busy[last] += System.nanoTime() - before;
+      busyNanos[last] += System.nanoTime() - before;
     }
   }
 
@@ -133,7 +133,7 @@ public final class Driver implements AutoCloseable {
    * Moves at most one batch between each pair of neighboring operators. Returns whether anything
    * has changed.
    */
-  private boolean step(long[] busy) {
+  private boolean step(long[] busyNanos) {
     boolean moved = closeFinished();
     for (int i = firstOpenOperator; i + 1 < operators.size(); i++) {
       DriverOperator current = operators.get(i);
@@ -145,7 +145,7 @@ public final class Driver implements AutoCloseable {
       if (next.operator().needsInput() && !current.operator().isFinished()) {
         VectorBatch batch = current.getOutput();
         long between = System.nanoTime();
-        busy[i] += between - before;
+        busyNanos[i] += between - before;
         if (batch != null && batch.size() > 0) {
           faults.reach(BATCH_FAULT, cancellation);
           current.statistics().add(Counter.OUTPUT_ROWS, batch.size());
@@ -161,11 +161,11 @@ public final class Driver implements AutoCloseable {
           moved = true;
         }
         before = System.nanoTime();
-        busy[i + 1] += before - between;
+        busyNanos[i + 1] += before - between;
       }
       if (current.operator().isFinished() && !next.isFinishing()) {
         next.finish();
-        busy[i + 1] += System.nanoTime() - before;
+        busyNanos[i + 1] += System.nanoTime() - before;
         moved = true;
       }
     }
@@ -223,16 +223,16 @@ public final class Driver implements AutoCloseable {
    * Adds the time of a slice to the statistics. Processor time is divided among the operators in
    * proportion to their elapsed time.
    */
-  private void recordTime(long[] busy, long cpu) {
+  private void recordTime(long[] busyNanos, long cpuNanos) {
     long total = 0;
-    for (long nanos : busy) {
+    for (long nanos : busyNanos) {
       total += nanos;
     }
-    for (int i = 0; i < busy.length; i++) {
-      if (busy[i] > 0) {
+    for (int i = 0; i < busyNanos.length; i++) {
+      if (busyNanos[i] > 0) {
         OperatorStatistics statistics = operators.get(i).statistics();
-        statistics.add(Counter.WALL_NANOS, busy[i]);
-        statistics.add(Counter.CPU_NANOS, (long) ((double) cpu * busy[i] / total));
+        statistics.add(Counter.WALL_NANOS, busyNanos[i]);
+        statistics.add(Counter.CPU_NANOS, (long) ((double) cpuNanos * busyNanos[i] / total));
       }
     }
   }

@@ -56,12 +56,12 @@ final class FairQueue {
     }
 
     /**
-     * Counts a new entry. A holder that was idle catches up to the virtual time {@code now}, so
-     * that it gets no credit for its idle time.
+     * Counts a new entry. A holder that was idle catches up to the virtual time {@code
+     * virtualTime}, so that it gets no credit for its idle time.
      */
-    void addWaitingEntry(double now) {
+    void addWaitingEntry(double virtualTime) {
       if (waitingCount++ == 0) {
-        weightedTime = Math.max(weightedTime, now);
+        weightedTime = Math.max(weightedTime, virtualTime);
       }
     }
 

@@ -106,8 +106,8 @@ public final class LocalExchange implements AutoCloseable {
   /** Returns a future that is complete when the source can make progress. */
   CompletableFuture<Void> changed(int source) {
     synchronized (lock) {
-      boolean something = !queues.get(queues.size() == 1 ? 0 : source).isEmpty();
-      return something || openSinks == 0 || openSources == 0 ? Operator.NOT_BLOCKED : changed;
+      boolean hasBatches = !queues.get(queues.size() == 1 ? 0 : source).isEmpty();
+      return hasBatches || openSinks == 0 || openSources == 0 ? Operator.NOT_BLOCKED : changed;
     }
   }
 
@@ -144,9 +144,9 @@ public final class LocalExchange implements AutoCloseable {
         memory.close();
         toComplete = notFull;
       } else if (queues.size() > 1) {
-        ArrayDeque<QueuedBatch> own = queues.get(source);
-        long bytes = own.stream().mapToLong(QueuedBatch::bytes).sum();
-        own.clear();
+        ArrayDeque<QueuedBatch> sourceQueue = queues.get(source);
+        long bytes = sourceQueue.stream().mapToLong(QueuedBatch::bytes).sum();
+        sourceQueue.clear();
         queuedBytes -= bytes;
         memory.release(bytes);
         toComplete = queuedBytes <= limitBytes ? notFull : null;

@@ -24,15 +24,19 @@ public final class LocalExchangeSink implements Operator {
   /**
    * Creates the sink of one driver.
    *
-   * @param limit maximum bytes of input batches to buffer while small outputs are coalesced
+   * @param limitBytes maximum bytes of input batches to buffer while small outputs are coalesced
    */
   public LocalExchangeSink(
-      OperatorContext context, LocalExchange exchange, int[] hashColumns, long limit) {
+      OperatorContext context, LocalExchange exchange, int[] hashColumns, long limitBytes) {
     this.exchange = exchange;
     this.hashColumns = hashColumns.clone();
     this.coalescer =
         new RowCoalescer(
-            context.memory(), exchange.partitions(), context.batchRows(), limit, exchange::add);
+            context.memory(),
+            exchange.partitions(),
+            context.batchRows(),
+            limitBytes,
+            exchange::add);
   }
 
   @Override

@@ -37,11 +37,11 @@ public final class MemoryRevocation {
    *
    * @param bytes number of bytes that the operator could free
    * @param batches number of batches that it has received since it last freed memory
-   * @param times number of times that the operator has freed memory
+   * @param revocationCount number of times that the operator has freed memory
    */
-  boolean isDue(long bytes, long batches, int times) {
+  boolean isDue(long bytes, long batches, int revocationCount) {
     if (forced) {
-      return bytes > 0 && batches >= 1L << Math.min(times, 30);
+      return bytes > 0 && batches >= 1L << Math.min(revocationCount, 30);
     }
     return bytes >= Math.max(MIN_REVOCABLE_BYTES, memory.limitBytes() >> 6) && isMemoryShort();
   }

@@ -19,8 +19,8 @@ public final class QueryTimeShare {
     return pool;
   }
 
-  void add(long worked) {
-    nanos.addAndGet(worked);
+  void add(long elapsedNanos) {
+    nanos.addAndGet(elapsedNanos);
   }
 
   public long nanos() {

@@ -18,19 +18,19 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
    * Returns a redacted copy without the counters that reveal how rows are distributed, because
    * these counters leak information about rows that a policy hides.
    *
-   * @param counted whether the number of output rows is kept; true only if it reveals nothing about
-   *     hidden rows
+   * @param keepsRowCount whether the number of output rows is kept; true only if it reveals nothing
+   *     about hidden rows
    */
-  OperatorProfile withoutDistributionCounters(boolean counted) {
-    long[] kept = values.clone();
-    kept[Counter.INPUT_ROWS.ordinal()] = 0;
-    kept[Counter.OUTPUT_BYTES.ordinal()] = 0;
-    kept[Counter.BATCHES.ordinal()] = 0;
-    kept[Counter.UNGROUPED_ROWS.ordinal()] = 0;
-    if (!counted) {
-      kept[Counter.OUTPUT_ROWS.ordinal()] = 0;
+  OperatorProfile withoutDistributionCounters(boolean keepsRowCount) {
+    long[] redacted = values.clone();
+    redacted[Counter.INPUT_ROWS.ordinal()] = 0;
+    redacted[Counter.OUTPUT_BYTES.ordinal()] = 0;
+    redacted[Counter.BATCHES.ordinal()] = 0;
+    redacted[Counter.UNGROUPED_ROWS.ordinal()] = 0;
+    if (!keepsRowCount) {
+      redacted[Counter.OUTPUT_ROWS.ordinal()] = 0;
     }
-    return new OperatorProfile(planNodeId, name, kept);
+    return new OperatorProfile(planNodeId, name, redacted);
   }
 
   /**

@@ -49,11 +49,11 @@ public record QueryProfile(
    * operators of these nodes, tasks that have no other operators, and counters of other operators
    * that reveal something about the hidden rows.
    *
-   * @param planNodes ids of the nodes to omit
-   * @param uncounted ids of nodes that are kept without their row counts
+   * @param hiddenNodeIds ids of the nodes to omit
+   * @param nodeIdsWithoutRowCounts ids of nodes that are kept without their row counts
    */
-  public QueryProfile without(Set<Integer> planNodes, Set<Integer> uncounted) {
-    if (planNodes.isEmpty()) {
+  public QueryProfile without(Set<Integer> hiddenNodeIds, Set<Integer> nodeIdsWithoutRowCounts) {
+    if (hiddenNodeIds.isEmpty()) {
       return this;
     }
     Map<String, List<TaskProfile>> kept = new TreeMap<>();
@@ -62,7 +62,7 @@ public record QueryProfile(
             kept.put(
                 executor,
                 tasks.stream()
-                    .map(task -> task.redact(planNodes, uncounted))
+                    .map(task -> task.redact(hiddenNodeIds, nodeIdsWithoutRowCounts))
                     .filter(task -> !task.operators().isEmpty())
                     .toList()));
     return new QueryProfile(queryId, kept, events);

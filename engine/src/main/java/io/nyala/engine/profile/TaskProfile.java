@@ -28,19 +28,24 @@ public record TaskProfile(
    * Returns a redacted profile, see {@link QueryProfile#without}. If an operator of the task is
    * hidden, the splits are hidden, too.
    */
-  TaskProfile redact(Set<Integer> planNodes, Set<Integer> uncounted) {
+  TaskProfile redact(Set<Integer> hiddenNodeIds, Set<Integer> nodeIdsWithoutRowCounts) {
     List<OperatorProfile> kept =
         operators.stream()
-            .filter(one -> !planNodes.contains(one.planNodeId()) && !one.isLocal())
-            .map(one -> one.withoutDistributionCounters(!uncounted.contains(one.planNodeId())))
+            .filter(
+                operator -> !hiddenNodeIds.contains(operator.planNodeId()) && !operator.isLocal())
+            .map(
+                operator ->
+                    operator.withoutDistributionCounters(
+                        !nodeIdsWithoutRowCounts.contains(operator.planNodeId())))
             .toList();
-    boolean hides = operators.stream().anyMatch(one -> planNodes.contains(one.planNodeId()));
+    boolean hasHiddenOperator =
+        operators.stream().anyMatch(operator -> hiddenNodeIds.contains(operator.planNodeId()));
     return new TaskProfile(
         fragment,
         index,
         state,
-        hides ? 0 : splitsDone,
-        hides ? 0 : splitsTotal,
+        hasHiddenOperator ? 0 : splitsDone,
+        hasHiddenOperator ? 0 : splitsTotal,
         elapsedNanos,
         kept);
   }
@@ -59,8 +64,11 @@ public record TaskProfile(
     return inputRows(OperatorProfile::isOutput);
   }
 
-  private long inputRows(Predicate<OperatorProfile> which) {
-    return operators.stream().filter(which).mapToLong(one -> one.get(Counter.INPUT_ROWS)).sum();
+  private long inputRows(Predicate<OperatorProfile> operatorFilter) {
+    return operators.stream()
+        .filter(operatorFilter)
+        .mapToLong(operator -> operator.get(Counter.INPUT_ROWS))
+        .sum();
   }
 
   /** Returns whether the task has ended, successfully or not. */

@@ -23,8 +23,8 @@ final class BoundedNumberSet {
     this(MAX_SIZE);
   }
 
-  private BoundedNumberSet(int most) {
-    this.numbers = new long[most];
+  private BoundedNumberSet(int capacity) {
+    this.numbers = new long[capacity];
   }
 
   void add(long number) {

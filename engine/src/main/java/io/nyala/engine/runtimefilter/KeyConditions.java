@@ -51,18 +51,18 @@ public final class KeyConditions {
   }
 
   private static @Nullable Expression condition(ColumnReference key, RuntimeFilter filter) {
-    Literal least = literal(key.type(), filter.min());
-    Literal most = literal(key.type(), filter.max());
-    if (least == null || most == null) {
+    Literal min = literal(key.type(), filter.min());
+    Literal max = literal(key.type(), filter.max());
+    if (min == null || max == null) {
       return null;
     }
-    long[] listed = filter.smallValueList();
-    if (listed.length == 0) {
-      return new Call("between", DataType.BOOLEAN, List.of(key, least, most));
+    long[] values = filter.smallValueList();
+    if (values.length == 0) {
+      return new Call("between", DataType.BOOLEAN, List.of(key, min, max));
     }
     List<Expression> arguments = new ArrayList<>();
     arguments.add(key);
-    for (long value : listed) {
+    for (long value : values) {
       arguments.add(literal(key.type(), value));
     }
     return new Special(Form.IN, DataType.BOOLEAN, arguments);

@@ -61,43 +61,44 @@ public final class KeyFilters implements AutoCloseable {
     slots.forEach(
         (column, slot) -> {
           MemoryContext account = requireNonNull(memory);
-          boolean hashed = slot.needsBucketHashes() && BucketHashes.areUsefulFor(rows.size());
-          long hashes = hashed ? BucketHashes.bytes(rows.size()) : 0;
+          boolean computesBucketHashes =
+              slot.needsBucketHashes() && BucketHashes.areUsefulFor(rows.size());
+          long bucketHashBytes = computesBucketHashes ? BucketHashes.bytes(rows.size()) : 0;
           RuntimeFilter filter =
               RuntimeFilter.of(
                   rows.column(column),
                   slot.type().physical(),
                   rows.size(),
-                  bytes -> account.trySet(account.reservedBytes() + bytes + hashes),
+                  bytes -> account.trySet(account.reservedBytes() + bytes + bucketHashBytes),
                   cancellation);
           slot.complete(
-              hashed && filter != null
+              computesBucketHashes && filter != null
                   ? filter.withBucketHashes(
                       BucketHashes.of(rows, column, bucketHash.apply(slot.type()), cancellation))
                   : filter);
         });
     contributions.forEach(
-        (column, share) -> publishContribution(rows, column, share, cancellation));
+        (column, contribution) -> publishContribution(rows, column, contribution, cancellation));
   }
 
   private void publishContribution(
       RowStore rows,
       int column,
-      KeyExchange.TaskContribution share,
+      KeyExchange.TaskContribution contribution,
       CancellationToken cancellation) {
     MemoryContext account = requireNonNull(memory);
-    long bytes = TaskKeys.bytes(rows.size(), share.maxValues());
+    long bytes = TaskKeys.bytes(rows.size(), contribution.maxValues());
     if (account.tryReserve(bytes)) {
-      share.publish(
+      contribution.publish(
           TaskKeys.of(
               rows.column(column),
-              share.type().physical(),
+              contribution.type().physical(),
               rows.size(),
-              share.maxValues(),
+              contribution.maxValues(),
               cancellation));
       account.release(bytes);
     } else {
-      share.publish(null);
+      contribution.publish(null);
     }
   }
 
@@ -105,6 +106,6 @@ public final class KeyFilters implements AutoCloseable {
   @Override
   public void close() {
     slots.values().forEach(slot -> slot.complete(null));
-    contributions.values().forEach(share -> share.publish(null));
+    contributions.values().forEach(contribution -> contribution.publish(null));
   }
 }

@@ -87,17 +87,17 @@ public final class RuntimeFilter {
    * Creates the filter for the first {@code rows} rows of a column.
    *
    * @param kind physical kind of the column, which is not nested
-   * @param room reserves the given number of bytes before they are allocated, and returns whether
-   *     it succeeded
+   * @param tryReserve reserves the given number of bytes before they are allocated, and returns
+   *     whether it succeeded
    * @return null if there is not enough memory
    */
   static @Nullable RuntimeFilter of(
       ColumnStore column,
       PhysicalKind kind,
       int rows,
-      LongPredicate room,
+      LongPredicate tryReserve,
       CancellationToken cancellation) {
-    boolean numbers = kind == PhysicalKind.LONG;
+    boolean isNumeric = kind == PhysicalKind.LONG;
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
     long[] step = new long[Math.min(rows, ROWS_PER_STEP)];
@@ -105,7 +105,7 @@ public final class RuntimeFilter {
     for (int from = 0; from < rows; from += ROWS_PER_STEP) {
       cancellation.check();
       int count = Math.min(ROWS_PER_STEP, rows - from);
-      readNumbersOrHashes(column, numbers, from, count, step);
+      readNumbersOrHashes(column, isNumeric, from, count, step);
       for (int i = 0; i < count; i++) {
         if (!nulls || !column.isNull(from + i)) {
           min = Math.min(min, step[i]);
@@ -113,14 +113,14 @@ public final class RuntimeFilter {
         }
       }
     }
-    RuntimeFilter filter = createEmpty(numbers, min, max, rows, room);
+    RuntimeFilter filter = createEmpty(isNumeric, min, max, rows, tryReserve);
     if (filter == null || filter.isEmpty()) {
       return filter;
     }
     for (int from = 0; from < rows; from += ROWS_PER_STEP) {
       cancellation.check();
       int count = Math.min(ROWS_PER_STEP, rows - from);
-      readNumbersOrHashes(column, numbers, from, count, step);
+      readNumbersOrHashes(column, isNumeric, from, count, step);
       for (int i = 0; i < count; i++) {
         if (!nulls || !column.isNull(from + i)) {
           filter.add(step[i]);
@@ -135,13 +135,13 @@ public final class RuntimeFilter {
    * memory.
    */
   private static @Nullable RuntimeFilter createEmpty(
-      boolean numbers, long min, long max, long count, LongPredicate room) {
+      boolean isNumeric, long min, long max, long count, LongPredicate tryReserve) {
     if (min > max) {
-      return new RuntimeFilter(numbers, true, 0, -1, new long[0], 0, BoundedNumberSet.NONE, null);
+      return new RuntimeFilter(isNumeric, true, 0, -1, new long[0], 0, BoundedNumberSet.NONE, null);
     }
     long range = max - min; // negative if the range does not fit into a long
     long limit = Math.min(MAX_BITS, Math.max(SMALL_RANGE, MAX_BITMAP_RANGE_PER_VALUE * count));
-    boolean exact = numbers && range >= 0 && range < limit;
+    boolean exact = isNumeric && range >= 0 && range < limit;
     int words;
     if (exact) {
       words = (int) (range / Long.SIZE) + 1;
@@ -149,12 +149,12 @@ public final class RuntimeFilter {
       long bits = Math.min(MAX_BITS, Math.max(1L << 10, BITS_PER_VALUE * count));
       words = (int) (Long.highestOneBit(bits) / Long.SIZE);
     }
-    if (!room.test((long) Long.BYTES * words + 16)) {
+    if (!tryReserve.test((long) Long.BYTES * words + 16)) {
       return null;
     }
     int shift = Long.numberOfLeadingZeros(words) + 1;
-    BoundedNumberSet few = numbers ? new BoundedNumberSet() : BoundedNumberSet.NONE;
-    return new RuntimeFilter(numbers, exact, min, max, new long[words], shift, few, null);
+    BoundedNumberSet smallValues = isNumeric ? new BoundedNumberSet() : BoundedNumberSet.NONE;
+    return new RuntimeFilter(isNumeric, exact, min, max, new long[words], shift, smallValues, null);
   }
 
   private static long countValues(List<TaskKeys> parts) {
@@ -166,27 +166,27 @@ public final class RuntimeFilter {
    * filter checks only the range of all values. In that case the result is null for non-numeric
    * keys, whose hashes have no useful range.
    *
-   * @param room reserves the given number of bytes before they are allocated; if it fails, the
-   *     result is null
+   * @param tryReserve reserves the given number of bytes before they are allocated; if it fails,
+   *     the result is null
    */
-  static @Nullable RuntimeFilter of(List<TaskKeys> parts, LongPredicate room) {
-    boolean numbers = parts.get(0).valuesAreKeys();
+  static @Nullable RuntimeFilter of(List<TaskKeys> parts, LongPredicate tryReserve) {
+    boolean isNumeric = parts.get(0).valuesAreKeys();
     long min = Long.MAX_VALUE;
     long max = Long.MIN_VALUE;
-    boolean complete = true;
+    boolean allValuesKnown = true;
     for (TaskKeys part : parts) {
       min = Math.min(min, part.min());
       max = Math.max(max, part.max());
-      complete &= part.values() != null;
+      allValuesKnown &= part.values() != null;
     }
-    if (!complete) {
+    if (!allValuesKnown) {
       // A Bloom filter with all bits set accepts every value, so only the range check applies.
-      return numbers
+      return isNumeric
           ? new RuntimeFilter(
               true, false, min, max, new long[] {-1, -1}, 63, BoundedNumberSet.NONE, null)
           : null;
     }
-    RuntimeFilter filter = createEmpty(numbers, min, max, countValues(parts), room);
+    RuntimeFilter filter = createEmpty(isNumeric, min, max, countValues(parts), tryReserve);
     for (TaskKeys part : filter == null ? List.<TaskKeys>of() : parts) {
       for (long value : requireNonNull(part.values())) {
         filter.add(value);
@@ -197,8 +197,8 @@ public final class RuntimeFilter {
 
   /** Reads the numbers, or the hashes of values that are not numbers. */
   static void readNumbersOrHashes(
-      ColumnStore column, boolean numbers, int from, int count, long[] out) {
-    if (numbers) {
+      ColumnStore column, boolean isNumeric, int from, int count, long[] out) {
+    if (isNumeric) {
       column.computeSortPrefixes(from, count, out);
     } else {
       Arrays.fill(out, 0, count, 0);
@@ -275,14 +275,14 @@ public final class RuntimeFilter {
     if (nulls == null) {
       return kept;
     }
-    int there = 0;
+    int nonNullCount = 0;
     for (int i = 0; i < kept; i++) {
       int row = rows[i];
       if (!nulls[ids == null ? row : ids[row]]) {
-        rows[there++] = row;
+        rows[nonNullCount++] = row;
       }
     }
-    return there;
+    return nonNullCount;
   }
 
   private int retainByHash(DecodedColumn column, int[] rows, int count) {
@@ -304,12 +304,12 @@ public final class RuntimeFilter {
 
   private int retainInBitmap(long[] values, int @Nullable [] ids, int[] rows, int count) {
     long[] bits = words;
-    long least = min;
+    long minValue = min;
     long range = max - min;
     int kept = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
-      long offset = values[ids == null ? row : ids[row]] - least;
+      long offset = values[ids == null ? row : ids[row]] - minValue;
       // If the subtraction overflows, the offset also fails this check.
       if (offset >= 0 && offset <= range) {
         rows[kept] = row;
@@ -322,13 +322,13 @@ public final class RuntimeFilter {
 
   private int retainInBloomFilter(long[] values, int @Nullable [] ids, int[] rows, int count) {
     long[] bits = words;
-    long least = min;
-    long most = max;
+    long minValue = min;
+    long maxValue = max;
     int kept = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       long value = values[ids == null ? row : ids[row]];
-      if (value >= least && value <= most) {
+      if (value >= minValue && value <= maxValue) {
         long hash = value * MULTIPLIER;
         long pattern = bloomBits(hash);
         rows[kept] = row;

@@ -124,10 +124,10 @@ public final class RuntimeFilterPlan {
   }
 
   private void connect(TaskSpec task, Join join, int leftKey, int rightKey) {
-    NodeInTask place = new NodeInTask(task.id(), join.id());
+    NodeInTask nodeInTask = new NodeInTask(task.id(), join.id());
     RuntimeFilterSlot slot =
         sources
-            .getOrDefault(place, Map.of())
+            .getOrDefault(nodeInTask, Map.of())
             .getOrDefault(
                 rightKey, new RuntimeFilterSlot(join.right().outputTypes().get(rightKey)));
     KeyExchange.Key key = new KeyExchange.Key(task.id().fragment(), join.id(), rightKey);
@@ -137,11 +137,11 @@ public final class RuntimeFilterPlan {
             isBroadcast(join.right()),
             visitedEdges.add(List.of(task.id().fragment(), join.id(), leftKey, rightKey)));
     if (trace.follow(task, join.left(), leftKey, new Origin(slot, false, false))) {
-      sources.computeIfAbsent(place, none -> new HashMap<>()).put(rightKey, slot);
+      sources.computeIfAbsent(nodeInTask, none -> new HashMap<>()).put(rightKey, slot);
     }
     if (trace.needsKeyExchange) {
       contributions
-          .computeIfAbsent(place, none -> new HashMap<>())
+          .computeIfAbsent(nodeInTask, none -> new HashMap<>())
           .computeIfAbsent(
               rightKey, none -> exchange.newContribution(key, task.id().index(), slot.type()));
     }
@@ -220,27 +220,29 @@ public final class RuntimeFilterPlan {
       return node instanceof ExchangeSource source && followExchange(source, column, from);
     }
 
-    private void attachToScan(NodeInTask place, ScanSpec scan, int column, Origin from) {
+    private void attachToScan(NodeInTask nodeInTask, ScanSpec scan, int column, Origin from) {
       RuntimeFilterSlot slot = from.slot();
-      boolean foreign = from.fromOtherFragment();
+      boolean fromOtherFragment = from.fromOtherFragment();
       ScanColumn output = scan.output().get(column);
       if (output.isPartitionKey()) {
         splitTargets
-            .computeIfAbsent(place, key -> new ArrayList<>())
-            .add(new RuntimeSplitFilter.PartitionTarget(slot, foreign, output.ordinal()));
+            .computeIfAbsent(nodeInTask, key -> new ArrayList<>())
+            .add(new RuntimeSplitFilter.PartitionTarget(slot, fromOtherFragment, output.ordinal()));
         return;
       }
       targets
-          .computeIfAbsent(place, key -> new ArrayList<>())
-          .add(new RuntimeRowFilter.Target(column, slot, foreign));
+          .computeIfAbsent(nodeInTask, key -> new ArrayList<>())
+          .add(new RuntimeRowFilter.Target(column, slot, fromOtherFragment));
       if (scan.buckets().isPresent()
           && scan.buckets().get().columns().equals(List.of(output.name()))
           && output.type().equals(slot.type())
           && BucketSpec.keepsEqualValuesTogether(output.type())) {
         slot.requestBucketHashes();
         splitTargets
-            .computeIfAbsent(place, key -> new ArrayList<>())
-            .add(new RuntimeSplitFilter.BucketTarget(slot, foreign, scan.buckets().get().count()));
+            .computeIfAbsent(nodeInTask, key -> new ArrayList<>())
+            .add(
+                new RuntimeSplitFilter.BucketTarget(
+                    slot, fromOtherFragment, scan.buckets().get().count()));
       }
     }
 
@@ -285,11 +287,12 @@ public final class RuntimeFilterPlan {
         return follow(producer, root, column, new Origin(from.slot(), true, true));
       }
       if (exchange.isEnabled()) {
-        RuntimeFilterSlot all =
+        RuntimeFilterSlot combinedSlot =
             exchange.requestFilter(key, from.slot().type(), producer.outputPartitions());
-        boolean here = follow(producer, root, column, new Origin(all, true, true));
+        boolean producerNeedsFilter =
+            follow(producer, root, column, new Origin(combinedSlot, true, true));
         // Keep this separate from the call above, because follow() may itself set needsKeyExchange.
-        needsKeyExchange |= here;
+        needsKeyExchange |= producerNeedsFilter;
       }
       return false;
     }
@@ -301,7 +304,7 @@ public final class RuntimeFilterPlan {
   }
 
   /** Returns the keys that a join must send to other executors, by column of its right input. */
-  public Map<Integer, KeyExchange.TaskContribution> shares(TaskId task, int join) {
+  public Map<Integer, KeyExchange.TaskContribution> contributions(TaskId task, int join) {
     return contributions.getOrDefault(new NodeInTask(task, join), Map.of());
   }
 

@@ -44,9 +44,9 @@ public final class RuntimeFilterSlot {
   }
 
   /** Provides the filter, or null if there is none. Only the first call has an effect. */
-  void complete(@Nullable RuntimeFilter made) {
+  void complete(@Nullable RuntimeFilter createdFilter) {
     if (!ready.isDone()) {
-      filter = made;
+      filter = createdFilter;
       ready.complete(null);
     }
   }
@@ -60,8 +60,8 @@ public final class RuntimeFilterSlot {
    * Returns a future that completes, never exceptionally, when a scan should no longer wait for the
    * filter.
    */
-  CompletableFuture<Void> ready(boolean foreign) {
-    return foreign && !ready.isDone()
+  CompletableFuture<Void> ready(boolean fromOtherFragment) {
+    return fromOtherFragment && !ready.isDone()
         ? ready.copy().completeOnTimeout(null, OTHER_FRAGMENT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
         : ready;
   }

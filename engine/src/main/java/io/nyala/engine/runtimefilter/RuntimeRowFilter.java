@@ -64,8 +64,8 @@ public final class RuntimeRowFilter {
 
   /** Returns whether no row can pass. */
   public boolean rejectsAllRows() {
-    for (ActiveFilter member : activeFilters) {
-      RuntimeFilter filter = member.slot.filter();
+    for (ActiveFilter activeFilter : activeFilters) {
+      RuntimeFilter filter = activeFilter.slot.filter();
       if (filter != null && filter.isEmpty()) {
         return true;
       }
@@ -80,18 +80,20 @@ public final class RuntimeRowFilter {
    * @return the number of rows kept
    */
   public int retainMatching(VectorBatch batch, int[] rows, int count) {
-    int left = count;
-    for (ActiveFilter member : activeFilters) {
-      RuntimeFilter filter = member.slot.filter();
-      if (left == 0) {
+    int remaining = count;
+    for (ActiveFilter activeFilter : activeFilters) {
+      RuntimeFilter filter = activeFilter.slot.filter();
+      if (remaining == 0) {
         break;
       }
-      if (filter != null && !member.isIneffective()) {
-        member.inputRows += left;
-        left = filter.retainMatching(DecodedColumn.of(batch.column(member.column)), rows, left);
-        member.passedRows += left;
+      if (filter != null && !activeFilter.isIneffective()) {
+        activeFilter.inputRows += remaining;
+        remaining =
+            filter.retainMatching(
+                DecodedColumn.of(batch.column(activeFilter.column)), rows, remaining);
+        activeFilter.passedRows += remaining;
       }
     }
-    return left;
+    return remaining;
   }
 }

@@ -98,7 +98,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     QuerySchedule schedule() {
       Map<Integer, Integer> consumers = new HashMap<>();
       for (PlanFragment fragment : plan.fragments()) {
-        executorsByFragment.put(fragment.id(), place(fragment));
+        executorsByFragment.put(fragment.id(), assignExecutors(fragment));
         exchanges(fragment.root())
             .forEach(
                 source ->
@@ -132,9 +132,9 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
                   fragment ->
                       fragment.id() == from
                           && fragment.output().kind() == OutputRouting.Kind.SHARED);
-      boolean sound =
+      boolean isValid =
           shared ? producers <= executorsOf(consumer).size() : !consumers.containsKey(from);
-      if (!sound) {
+      if (!isValid) {
         throw new NyalaException(
             ErrorCode.INTERNAL_ERROR,
             "the plan is invalid: fragment "
@@ -155,7 +155,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       return result;
     }
 
-    private List<Integer> place(PlanFragment fragment) {
+    private List<Integer> assignExecutors(PlanFragment fragment) {
       return switch (fragment.distribution()) {
         case SOURCE -> placeSource(fragment);
         case HASH -> {
@@ -197,16 +197,16 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       for (TableScan scan : scans) {
         count = greatestCommonDivisor(count, scan.scan().buckets().orElseThrow().count());
       }
-      List<List<Split>> inBucket = new ArrayList<>();
+      List<List<Split>> splitsByBucket = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        inBucket.add(new ArrayList<>());
+        splitsByBucket.add(new ArrayList<>());
       }
       for (TableScan scan : scans) {
         for (Split split : splits.getOrDefault(scan.id(), List.of())) {
-          inBucket.get(bucket(scan, split, count)).add(split);
+          splitsByBucket.get(bucket(scan, split, count)).add(split);
         }
       }
-      int[] chosen = assigner.assignBuckets(inBucket);
+      int[] chosen = assigner.assignBuckets(splitsByBucket);
       bucketExecutors.put(fragment.id(), chosen);
       for (TableScan scan : scans) {
         for (Split split : splits.getOrDefault(scan.id(), List.of())) {
@@ -259,21 +259,23 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     /**
      * Assigns the splits of a fragment's scans to executors.
      *
-     * @param only contains the index of the single executor that receives all splits, or is empty
-     *     to distribute the splits over all executors
+     * @param fixedExecutor contains the index of the single executor that receives all splits, or
+     *     is empty to distribute the splits over all executors
      */
-    private void placeSplits(PlanFragment fragment, List<Integer> only) {
+    private void placeSplits(PlanFragment fragment, List<Integer> fixedExecutor) {
       for (TableScan scan : scans(fragment.root())) {
         List<Split> scanSplits = splits.getOrDefault(scan.id(), List.of());
         List<List<AssignedSplit>> perExecutor;
-        if (only.isEmpty()) {
+        if (fixedExecutor.isEmpty()) {
           perExecutor = assigner.assign(scanSplits);
         } else {
           perExecutor = new ArrayList<>();
           List<AssignedSplit> all =
-              new SplitAssigner(List.of(executors.get(only.get(0)))).assign(scanSplits).get(0);
+              new SplitAssigner(List.of(executors.get(fixedExecutor.get(0))))
+                  .assign(scanSplits)
+                  .get(0);
           for (int i = 0; i < executors.size(); i++) {
-            perExecutor.add(i == only.get(0) ? all : List.of());
+            perExecutor.add(i == fixedExecutor.get(0) ? all : List.of());
           }
         }
         for (int i = 0; i < perExecutor.size(); i++) {
@@ -294,10 +296,11 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
         source.fragments().forEach(from -> producers.put(from, locations(from)));
       }
       List<ScheduledTask> tasks = new ArrayList<>();
-      List<Integer> where = executorsOf(fragment.id());
-      boolean shares = fragment.distribution() == Distribution.SOURCE && where.size() > 1;
-      for (int index = 0; index < where.size(); index++) {
-        int executor = where.get(index);
+      List<Integer> executorIndexes = executorsOf(fragment.id());
+      boolean sharesSplits =
+          fragment.distribution() == Distribution.SOURCE && executorIndexes.size() > 1;
+      for (int index = 0; index < executorIndexes.size(); index++) {
+        int executor = executorIndexes.get(index);
         TaskSpec spec =
             new TaskSpec(
                 new TaskId(plan.constants().queryId(), fragment.id(), index, attempt),
@@ -308,7 +311,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
                 producers,
                 partitions,
                 bucketConsumers,
-                shares ? planSplitSharing(fragment, index) : SplitSharing.NONE);
+                sharesSplits ? planSplitSharing(fragment, index) : SplitSharing.NONE);
         tasks.add(new ScheduledTask(executors.get(executor), spec));
       }
       return tasks;
@@ -319,38 +322,39 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * that have enough data to read after their first split.
      */
     private SplitSharing planSplitSharing(PlanFragment fragment, int index) {
-      List<Integer> where = executorsOf(fragment.id());
+      List<Integer> executorIndexes = executorsOf(fragment.id());
       List<ExchangeLocation> tasks = locations(fragment.id());
       Map<Integer, List<ExchangeLocation>> lenders = new HashMap<>();
       for (TableScan scan : scans(fragment.root())) {
-        List<ExchangeLocation> ofScan = new ArrayList<>();
-        for (int i = 1; i < where.size() && ofScan.size() < MAX_LENDERS; i++) {
-          int other = (index + i) % where.size();
-          List<AssignedSplit> theirs =
+        List<ExchangeLocation> scanLenders = new ArrayList<>();
+        for (int i = 1; i < executorIndexes.size() && scanLenders.size() < MAX_LENDERS; i++) {
+          int other = (index + i) % executorIndexes.size();
+          List<AssignedSplit> otherTaskSplits =
               assignedSplits
                   .get(fragment.id())
-                  .get(where.get(other))
+                  .get(executorIndexes.get(other))
                   .getOrDefault(scan.id(), List.of());
-          long later = theirs.stream().skip(1).mapToLong(split -> split.split().length()).sum();
-          if (later >= MIN_LENDABLE_BYTES) {
-            ofScan.add(tasks.get(other));
+          long waitingBytes =
+              otherTaskSplits.stream().skip(1).mapToLong(split -> split.split().length()).sum();
+          if (waitingBytes >= MIN_LENDABLE_BYTES) {
+            scanLenders.add(tasks.get(other));
           }
         }
-        if (!ofScan.isEmpty()) {
-          lenders.put(scan.id(), ofScan);
+        if (!scanLenders.isEmpty()) {
+          lenders.put(scan.id(), scanLenders);
         }
       }
-      ExecutorNode executor = executors.get(where.get(index));
+      ExecutorNode executor = executors.get(executorIndexes.get(index));
       return new SplitSharing(executor.host(), executor.rack(), lenders);
     }
 
     private List<ExchangeLocation> locations(int fragment) {
       List<ExchangeLocation> locations = new ArrayList<>();
-      List<Integer> where = executorsOf(fragment);
-      for (int index = 0; index < where.size(); index++) {
+      List<Integer> executorIndexes = executorsOf(fragment);
+      for (int index = 0; index < executorIndexes.size(); index++) {
         locations.add(
             new ExchangeLocation(
-                executors.get(where.get(index)).address(),
+                executors.get(executorIndexes.get(index)).address(),
                 new TaskId(plan.constants().queryId(), fragment, index, attempt)));
       }
       return locations;

@@ -155,9 +155,9 @@ public final class SplitAssigner {
      */
     Loads(long[] costs) {
       long average = Arrays.stream(costs).sum() / load.length;
-      long half = Arrays.stream(costs).max().orElse(0) / 2;
-      fairShare = average + half;
-      maxLoad = (long) (MAX_LOAD_FACTOR * average) + half;
+      long halfOfLargestCost = Arrays.stream(costs).max().orElse(0) / 2;
+      fairShare = average + halfOfLargestCost;
+      maxLoad = (long) (MAX_LOAD_FACTOR * average) + halfOfLargestCost;
     }
 
     /**
@@ -166,10 +166,12 @@ public final class SplitAssigner {
      * candidate with the least load.
      *
      * @param affinity number that identifies the item in every query
-     * @param always whether to assign the item even if the load of all candidates is too high
+     * @param ignoresMaxLoad whether to assign the item even if the load of all candidates is too
+     *     high
      * @return the executor, or -1 if the load of all candidates is too high
      */
-    int assignToExecutor(long cost, long affinity, IntPredicate candidates, boolean always) {
+    int assignToExecutor(
+        long cost, long affinity, IntPredicate candidates, boolean ignoresMaxLoad) {
       int preferred = -1;
       int least = -1;
       long highest = 0;
@@ -188,7 +190,7 @@ public final class SplitAssigner {
         }
       }
       int executor = preferred >= 0 ? preferred : least;
-      if (executor < 0 || (!always && load[executor] + cost > maxLoad)) {
+      if (executor < 0 || (!ignoresMaxLoad && load[executor] + cost > maxLoad)) {
         return -1;
       }
       load[executor] += cost;

@@ -58,7 +58,7 @@ record SpreadableJoin(int fragment, int join, List<Integer> keys) {
           ? find(fragment, join.left(), producer, broadcast)
           : of(fragment, join, producer);
     }
-    boolean eachRowAlone =
+    boolean ignoresKeyDistribution =
         node instanceof Project
             || node instanceof Filter
             || node instanceof Unnest
@@ -67,7 +67,7 @@ record SpreadableJoin(int fragment, int join, List<Integer> keys) {
             || node instanceof TopN
             || node instanceof Limit
             || (node instanceof Aggregate aggregate && aggregate.step() == AggregateStep.PARTIAL);
-    return eachRowAlone
+    return ignoresKeyDistribution
         ? find(fragment, node.inputs().get(0), producer, broadcast)
         : Optional.empty();
   }

@@ -36,8 +36,8 @@ public record EngineServices(
     UserFunctionWorkers functions) {
   /** Returns the number of bytes that a query may reserve on this executor. */
   long memoryLimit(QueryRequest request) {
-    long own = request.memoryLimit();
-    return own > 0 ? Math.min(own, config.queryMemory()) : config.queryMemory();
+    long queryLimit = request.memoryLimit();
+    return queryLimit > 0 ? Math.min(queryLimit, config.queryMemory()) : config.queryMemory();
   }
 
   /** Returns the services with the options that a query has chosen. */
@@ -60,7 +60,7 @@ public record EngineServices(
   }
 
   /** Returns the services with another source of pages. */
-  EngineServices withPages(PageFetcher others) {
+  EngineServices withPages(PageFetcher pageFetcher) {
     return new EngineServices(
         config,
         memory,
@@ -69,7 +69,7 @@ public record EngineServices(
         sources,
         sinks,
         authorization,
-        others,
+        pageFetcher,
         peers,
         faults,
         spill,

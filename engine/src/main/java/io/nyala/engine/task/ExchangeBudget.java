@@ -20,20 +20,20 @@ final class ExchangeBudget {
   /**
    * Returns the buffer sizes for one query.
    *
-   * @param most the configured sizes, which are upper bounds
-   * @param limit number of bytes that the query may reserve on this executor
+   * @param configured the configured sizes, which are upper bounds
+   * @param limitBytes number of bytes that the query may reserve on this executor
    */
-  static Buffers fitToLimit(Buffers most, long limit, List<TaskSpec> tasks) {
+  static Buffers fitToLimit(Buffers configured, long limitBytes, List<TaskSpec> tasks) {
     long buffers = 0;
     for (TaskSpec task : tasks) {
       buffers += 1 + countBuffers(task, task.fragment().root());
     }
-    long share = Math.max(MIN_BUFFER_BYTES, limit / 4 / Math.max(1, buffers));
+    long share = Math.max(MIN_BUFFER_BYTES, limitBytes / 4 / Math.max(1, buffers));
     return new Buffers(
-        Math.min(most.partialAggregation(), Math.max(MIN_BUFFER_BYTES, limit / 16)),
-        Math.min(most.localExchange(), share),
-        Math.min(most.output(), share),
-        Math.min(most.page(), Math.max(MIN_BUFFER_BYTES, share / 4)));
+        Math.min(configured.partialAggregation(), Math.max(MIN_BUFFER_BYTES, limitBytes / 16)),
+        Math.min(configured.localExchange(), share),
+        Math.min(configured.output(), share),
+        Math.min(configured.page(), Math.max(MIN_BUFFER_BYTES, share / 4)));
   }
 
   /**

@@ -28,9 +28,9 @@ final class JoinPipelines {
   }
 
   Chain join(Join join, Chain probe, Chain build) {
-    JoinProperties shape = JoinProperties.of(join);
+    JoinProperties properties = JoinProperties.of(join);
     String name =
-        (shape.isRange()
+        (properties.isRange()
                 ? "RangeJoin "
                 : join.leftKeys().isEmpty() ? "NestedLoopJoin " : "HashJoin ")
             + join.kind();
@@ -42,27 +42,31 @@ final class JoinPipelines {
     KeyFilters filters =
         new KeyFilters(
             scope.filters().sources(scope.spec().id(), join.id()),
-            scope.filters().shares(scope.spec().id(), join.id()),
+            scope.filters().contributions(scope.spec().id(), join.id()),
             filterMemory,
             type -> exchanges.bucketHash(List.of(new ColumnReference(0, type))));
     if (ReplicatedBuildRows.isPossible(join.kind()) && !join.leftKeys().isEmpty()) {
-      MemoryContext borrowed = scope.memory().child("frequent keys of operator " + join.id());
-      scope.closeAtEnd(borrowed);
+      MemoryContext replicatedRowMemory =
+          scope.memory().child("frequent keys of operator " + join.id());
+      scope.closeAtEnd(replicatedRowMemory);
       scope
           .skewedKeys()
           .add(
               scope.spec().id(),
               join.id(),
-              new ReplicatedBuildRows(bridge, shape, borrowed, scope.cancellation()));
+              new ReplicatedBuildRows(
+                  bridge, properties, replicatedRowMemory, scope.cancellation()));
     }
     Chain single = exchanges.single(build, join.id());
     single.add(
         join.id(),
         name + " build",
-        context -> new JoinBuildOperator(context, bridge, shape, filters));
+        context -> new JoinBuildOperator(context, bridge, properties, filters));
     scope.pipelines().finish(single);
     return probe.add(
-        join.id(), name, context -> new JoinProbeOperator(context, bridge, shape, residual(join)));
+        join.id(),
+        name,
+        context -> new JoinProbeOperator(context, bridge, properties, residual(join)));
   }
 
   private @Nullable ColumnEvaluator residual(Join join) {

@@ -71,12 +71,13 @@ final class QueryTasks {
   private CompletableFuture<Void> nextChange = new CompletableFuture<>();
 
   QueryTasks(QueryRequest request, EngineServices processServices) {
-    EngineServices asked = processServices.forQuery(request);
+    EngineServices queryServices = processServices.forQuery(request);
     EngineServices services =
-        asked.withPages(new LocalPages(tasks, asked.pages(), asked.config().fetchWait()));
+        queryServices.withPages(
+            new LocalPages(tasks, queryServices.pages(), queryServices.config().fetchWait()));
     key = new Key(request.constants().queryId(), request.epoch());
     long limit = services.memoryLimit(request);
-    String ownLimit =
+    String sessionLimitAdvice =
         limit < services.config().queryMemory()
             ? "the session's limit nyala.query.memory.limit.mb or "
             : "";
@@ -87,7 +88,7 @@ final class QueryTasks {
                 "query " + key,
                 limit,
                 "Read fewer rows or columns, or raise "
-                    + ownLimit
+                    + sessionLimitAdvice
                     + EngineConfig.QUERY_MEMORY.name()
                     + " on the executors.");
     spill = services.spill() == null ? null : services.spill().area();
@@ -157,8 +158,8 @@ final class QueryTasks {
   private void markLocalConsumer(TaskSpec consumer) {
     for (List<ExchangeLocation> producers : consumer.producers().values()) {
       for (ExchangeLocation producer : producers) {
-        Task here = tasks.get(producer.task());
-        if (here != null && here.output() instanceof OutputBuffer buffer) {
+        Task localProducer = tasks.get(producer.task());
+        if (localProducer != null && localProducer.output() instanceof OutputBuffer buffer) {
           buffer.markConsumerLocal(consumer.id().index());
         }
       }
@@ -266,14 +267,15 @@ final class QueryTasks {
   }
 
   QueryStatus status() {
-    long known = version.get();
+    long currentVersion = version.get();
     NyalaException failure = null;
     List<TaskProfile> profiles = new ArrayList<>();
     for (Task task : tasks.values()) {
       failure = failure == null ? task.failure() : failure;
       profiles.add(profile(task));
     }
-    return new QueryStatus(known, allEnded.isDone(), Optional.ofNullable(failure), profiles);
+    return new QueryStatus(
+        currentVersion, allEnded.isDone(), Optional.ofNullable(failure), profiles);
   }
 
   private TaskProfile profile(Task task) {

@@ -125,11 +125,12 @@ public final class TaskProtocol {
         NetworkSpeed speed =
             speeds.computeIfAbsent(location.executor(), executor -> new NetworkSpeed());
         out.writeSigned(speed.bytesPerSecond());
-        long asked = System.nanoTime();
+        long requestNanos = System.nanoTime();
         return clients
             .apply(location.executor())
             .call(RpcChannel.DATA, FETCH, out.toByteBuffer())
-            .thenApply(answer -> FetchedPages.decode(answer, System.nanoTime() - asked, speed));
+            .thenApply(
+                answer -> FetchedPages.decode(answer, System.nanoTime() - requestNanos, speed));
       }
 
       @Override

@@ -103,9 +103,9 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   }
 
   private void authorize(RpcCaller caller, String method) {
-    boolean data = EXECUTOR_TO_EXECUTOR_METHODS.contains(method);
+    boolean isExecutorMethod = EXECUTOR_TO_EXECUTOR_METHODS.contains(method);
     if (!coordinators.contains(caller.principal())
-        && !(data && fetchers.contains(caller.principal()))) {
+        && !(isExecutorMethod && fetchers.contains(caller.principal()))) {
       throw new NyalaException(
           ErrorCode.AUTHENTICATION_FAILED,
           "The principal "
@@ -113,7 +113,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
               + " may not call "
               + method
               + ". If it is "
-              + (data
+              + (isExecutorMethod
                   ? "a process of this cluster, add it to nyala.internal.allowed.principals."
                   : "a coordinator, add it to nyala.internal.coordinator.principals."));
     }
@@ -248,8 +248,8 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     }
     CompletableFuture<FetchedPages> pages =
         task.output().fetch(partition, token, maxBytes, services.config().fetchWait());
-    boolean atOnce = pages.isDone();
-    return pages.thenApply(answer -> answer.encode(atOnce));
+    boolean wasReadyImmediately = pages.isDone();
+    return pages.thenApply(answer -> answer.encode(wasReadyImmediately));
   }
 
   private CompletableFuture<ByteBuffer> abandon(WireReader in) {

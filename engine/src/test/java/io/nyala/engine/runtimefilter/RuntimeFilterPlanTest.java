@@ -205,7 +205,7 @@ class RuntimeFilterPlanTest {
     MemoryPool memory = MemoryPool.root("test", 1 << 20);
     KeyExchange exchange = new KeyExchange(1, memory, Runnable::run, message -> {});
     RuntimeFilterPlan plan = RuntimeFilterPlan.of(List.of(join, probe), List.of(9), exchange);
-    assertThat(plan.shares(join.id(), 1)).isEmpty();
+    assertThat(plan.contributions(join.id(), 1)).isEmpty();
     assertThat(plan.targets(probe.id(), 2))
         .singleElement()
         .extracting(RuntimeRowFilter.Target::slot)

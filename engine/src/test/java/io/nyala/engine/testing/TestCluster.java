@@ -164,7 +164,7 @@ public final class TestCluster implements AutoCloseable {
             members,
             clients,
             coordinatorMemory,
-            new CoordinatorConfig(2, 2, 1 << 20, 1 << 16, patience, Pools.OF_USERS));
+            new CoordinatorConfig(2, 2, 1 << 20, 1 << 16, patience, Pools.ONE_PER_USER));
   }
 
   /** For queries that do not write. */

@@ -48,10 +48,10 @@ final class ZooKeeperAccessControl implements ACLProvider {
    * @param id the identity that the servers report for this process
    */
   void learnPrincipalFormat(String principal, String id) {
-    boolean host = id.contains("/") || !principal.contains("/");
-    boolean realm = id.contains("@") || !principal.contains("@");
-    UnaryOperator<String> learnt = name -> shortenPrincipal(name, host, realm);
-    if (!learnt.apply(principal).equals(id)) {
+    boolean keepHost = id.contains("/") || !principal.contains("/");
+    boolean keepRealm = id.contains("@") || !principal.contains("@");
+    UnaryOperator<String> shortener = name -> shortenPrincipal(name, keepHost, keepRealm);
+    if (!shortener.apply(principal).equals(id)) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           "ZooKeeper reports the identity "
@@ -60,12 +60,12 @@ final class ZooKeeperAccessControl implements ACLProvider {
               + principal
               + ". Check the settings kerberos.* of the ZooKeeper servers.");
     }
-    principalToId = learnt;
+    principalToId = shortener;
   }
 
-  private static String shortenPrincipal(String principal, boolean host, boolean realm) {
-    String name = host ? principal : principal.replaceFirst("/[^@]*", "");
-    return realm ? name : name.replaceFirst("@.*", "");
+  private static String shortenPrincipal(String principal, boolean keepHost, boolean keepRealm) {
+    String name = keepHost ? principal : principal.replaceFirst("/[^@]*", "");
+    return keepRealm ? name : name.replaceFirst("@.*", "");
   }
 
   /**
@@ -85,9 +85,11 @@ final class ZooKeeperAccessControl implements ACLProvider {
    * principals do not distinguish coordinators from executors.
    */
   private List<ACL> coordinatorOnlyAcl() {
-    Set<String> known = new HashSet<>(config.coordinators().stream().map(principalToId).toList());
+    Set<String> coordinatorIds =
+        new HashSet<>(config.coordinators().stream().map(principalToId).toList());
     for (String member : config.members()) {
-      if (!config.coordinators().contains(member) && known.contains(principalToId.apply(member))) {
+      if (!config.coordinators().contains(member)
+          && coordinatorIds.contains(principalToId.apply(member))) {
         throw new NyalaException(
             ErrorCode.INVALID_CONFIGURATION,
             "The ZooKeeper servers shorten principals. The executor "

@@ -46,7 +46,7 @@ public final class ZooKeeperConnection implements AutoCloseable {
     if (!config.serverPrincipal().isEmpty()) {
       client.setProperty(ZKClientConfig.ZOOKEEPER_SERVER_PRINCIPAL, config.serverPrincipal());
     }
-    ZooKeeperAccessControl owners = new ZooKeeperAccessControl(config);
+    ZooKeeperAccessControl accessControl = new ZooKeeperAccessControl(config);
     CuratorFramework curator =
         CuratorFrameworkFactory.builder()
             .connectString(config.quorum())
@@ -54,7 +54,7 @@ public final class ZooKeeperConnection implements AutoCloseable {
             .connectionTimeoutMs((int) Math.min(15_000, wait.toMillis()))
             .retryPolicy(new ExponentialBackoffRetry(200, MAX_RETRIES, 3_000))
             .zkClientConfig(client)
-            .aclProvider(owners)
+            .aclProvider(accessControl)
             .build();
     curator.start();
     boolean connected = false;
@@ -70,12 +70,12 @@ public final class ZooKeeperConnection implements AutoCloseable {
           "ZooKeeper at " + config.quorum() + " (nyala.zookeeper.quorum) did not answer.");
     }
     try {
-      reportedIdentity(curator).ifPresent(id -> owners.learnPrincipalFormat(principal, id));
+      reportedIdentity(curator).ifPresent(id -> accessControl.learnPrincipalFormat(principal, id));
     } catch (NyalaException e) {
       curator.close();
       throw e;
     }
-    return new ZooKeeperConnection(curator, config.root(), owners);
+    return new ZooKeeperConnection(curator, config.root(), accessControl);
   }
 
   /**

@@ -40,13 +40,13 @@ final class ZooKeeperLogin extends Configuration {
   }
 
   static void install(String principal, Path keytab) {
-    Configuration former;
+    Configuration previous;
     try {
-      former = Configuration.getConfiguration();
+      previous = Configuration.getConfiguration();
     } catch (SecurityException noneConfigured) {
-      former = null;
+      previous = null;
     }
-    Configuration.setConfiguration(new ZooKeeperLogin(former, principal, keytab));
+    Configuration.setConfiguration(new ZooKeeperLogin(previous, principal, keytab));
   }
 
   @Override

@@ -63,14 +63,15 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
                     .stream())
         .filter(this::isMember)
         .forEach(node -> byAddress.put(node.address(), node));
-    List<ExecutorNode> now =
+    List<ExecutorNode> liveExecutors =
         byAddress.values().stream()
             .sorted(Comparator.comparing(ExecutorNode::host).thenComparing(ExecutorNode::id))
             .collect(Collectors.toUnmodifiableList());
-    if (!now.equals(executors)) {
-      executors = now;
-      LOG.info("Live executors: {}", now.stream().map(ExecutorNode::description).toList());
-      listeners.forEach(listener -> listener.accept(now));
+    if (!liveExecutors.equals(executors)) {
+      executors = liveExecutors;
+      LOG.info(
+          "Live executors: {}", liveExecutors.stream().map(ExecutorNode::description).toList());
+      listeners.forEach(listener -> listener.accept(liveExecutors));
     }
   }
 

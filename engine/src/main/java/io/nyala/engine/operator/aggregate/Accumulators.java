@@ -23,17 +23,17 @@ public final class Accumulators {
       return new CountAccumulator();
     }
     if (call.argumentTypes().isEmpty()) {
-      throw unsupported(call);
+      throw unsupportedFunctionError(call);
     }
     DataType argument = call.argumentTypes().get(0);
     return switch (call.function()) {
-      case "sum" -> sum(call, argument);
+      case "sum" -> createSum(call, argument);
       case "avg" ->
           argument instanceof DecimalType
               ? DecimalSumAccumulator.average(argument, call.type())
               : requireNumericArgument(call, argument, new DoubleSumAccumulator(true));
-      case "min" -> minOrMax(argument, false);
-      case "max" -> minOrMax(argument, true);
+      case "min" -> createMinOrMax(argument, false);
+      case "max" -> createMinOrMax(argument, true);
       case "collect_list" -> new CollectAccumulator(argument, false);
       case "collect_set" -> new CollectAccumulator(argument, true);
       case "histogram_numeric" -> new HistogramAccumulator();
@@ -47,7 +47,7 @@ public final class Accumulators {
           requireNumericArgument(call, argument, new VarianceAccumulator(false, true, argument));
       case "stddev_samp" ->
           requireNumericArgument(call, argument, new VarianceAccumulator(true, true, argument));
-      case "$sum0" -> new SumOrZeroAccumulator(sum(call, argument));
+      case "$sum0" -> new SumOrZeroAccumulator(createSum(call, argument));
       case "approx_distinct", "approx_count_distinct", "ndv" ->
           new ApproximateDistinctAccumulator();
       case "percentile", "percentile_cont" ->
@@ -56,20 +56,20 @@ public final class Accumulators {
           new PercentileAccumulator(PercentileAccumulator.Kind.DISCRETE, call);
       case "percentile_approx" ->
           new PercentileAccumulator(PercentileAccumulator.Kind.APPROXIMATE, call);
-      default -> covariance(call);
+      default -> createCovariance(call);
     };
   }
 
-  private static Accumulator covariance(AggregateCall call) {
+  private static Accumulator createCovariance(AggregateCall call) {
     for (CovarianceAccumulator.Statistic result : CovarianceAccumulator.Statistic.values()) {
       if (result.name().toLowerCase(Locale.ROOT).equals(call.function())) {
         return new CovarianceAccumulator(result);
       }
     }
-    throw unsupported(call);
+    throw unsupportedFunctionError(call);
   }
 
-  private static Accumulator sum(AggregateCall call, DataType argument) {
+  private static Accumulator createSum(AggregateCall call, DataType argument) {
     if (argument instanceof DecimalType) {
       return DecimalSumAccumulator.sum(call.type());
     }
@@ -78,7 +78,7 @@ public final class Accumulators {
         : requireNumericArgument(call, argument, new DoubleSumAccumulator(false));
   }
 
-  private static Accumulator minOrMax(DataType argument, boolean max) {
+  private static Accumulator createMinOrMax(DataType argument, boolean max) {
     return argument.physical() == PhysicalKind.LONG
         ? new LongExtremeAccumulator(max)
         : new StoredValueAccumulator(
@@ -91,12 +91,12 @@ public final class Accumulators {
   private static Accumulator requireNumericArgument(
       AggregateCall call, DataType argument, Accumulator result) {
     if (!argument.isNumeric() && argument.kind() != TypeKind.VOID) {
-      throw unsupported(call);
+      throw unsupportedFunctionError(call);
     }
     return result;
   }
 
-  private static NyalaException unsupported(AggregateCall call) {
+  private static NyalaException unsupportedFunctionError(AggregateCall call) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "Aggregate function "

@@ -96,16 +96,16 @@ public final class AggregationOperator extends SpillingOperator {
   @Override
   protected boolean tryAdd(VectorBatch batch) {
     int count = batch.size();
-    boolean passing = partialPolicy.mode() == PartialAggregationPolicy.Mode.PASS_THROUGH;
+    boolean isPassThrough = partialPolicy.mode() == PartialAggregationPolicy.Mode.PASS_THROUGH;
     DecodedColumn[] keys = DecodedColumn.of(batch, keyColumns);
-    long growth = table == null || passing ? 0 : table.growthBytes(keys, count);
+    long growth = table == null || isPassThrough ? 0 : table.growthBytes(keys, count);
     for (AggregateFunction function : functions) {
       growth += function.growthBytes(batch, groupCount);
     }
     if (!reserve(bytes() + growth)) {
       return false;
     }
-    if (passing) {
+    if (isPassThrough) {
       passThrough(batch, keys);
     } else {
       int[] groups = new int[count];
@@ -188,9 +188,9 @@ public final class AggregationOperator extends SpillingOperator {
    * keys of the previous round are inserted in advance.
    */
   private void startNextRound() {
-    GroupTable last = table;
+    GroupTable previousTable = table;
     DecodedColumn[] frequent =
-        last == null ? new DecodedColumn[0] : endRoundAndFindFrequentKeys(last);
+        previousTable == null ? new DecodedColumn[0] : endRoundAndFindFrequentKeys(previousTable);
     reset();
     GroupTable next = table;
     if (next != null && frequent.length > 0) {
@@ -207,14 +207,17 @@ public final class AggregationOperator extends SpillingOperator {
    * rows with these keys, because a single task of the final step would otherwise receive all these
    * rows.
    */
-  private DecodedColumn[] endRoundAndFindFrequentKeys(GroupTable last) {
-    boolean passing = partialPolicy.mode() == PartialAggregationPolicy.Mode.PASS_THROUGH;
+  private DecodedColumn[] endRoundAndFindFrequentKeys(GroupTable previousTable) {
+    boolean isPassThrough = partialPolicy.mode() == PartialAggregationPolicy.Mode.PASS_THROUGH;
     partialPolicy.endRound(groupCount);
     if (partialPolicy.mode() != PartialAggregationPolicy.Mode.PASS_THROUGH || hasPendingBatch()) {
       return new DecodedColumn[0];
     }
     int[] frequent = PartialAggregationPolicy.frequentGroups(groupsOfLastBatch);
-    Vector[] keys = passing ? last.keys(0, groupCount) : last.keysOf(frequent, frequent.length);
+    Vector[] keys =
+        isPassThrough
+            ? previousTable.keys(0, groupCount)
+            : previousTable.keysOf(frequent, frequent.length);
     return Arrays.stream(keys).map(DecodedColumn::of).toArray(DecodedColumn[]::new);
   }
 
@@ -228,16 +231,16 @@ public final class AggregationOperator extends SpillingOperator {
 
   @Override
   public long revocableBytes() {
-    boolean manyRows = keyColumns.length > 0 || hasDistinct();
-    boolean can =
-        manyRows
+    boolean isStateUnbounded = keyColumns.length > 0 || hasDistinct();
+    boolean canRevoke =
+        isStateUnbounded
             && groupCount > 0
             && !emitting
             && !isClosed()
             && !isWriting()
             && merger == null
             && (step == AggregateStep.PARTIAL || context.spill() != null);
-    return can ? bytes() : 0;
+    return canRevoke ? bytes() : 0;
   }
 
   private boolean hasDistinct() {
@@ -296,15 +299,15 @@ public final class AggregationOperator extends SpillingOperator {
 
   @Override
   public CompletableFuture<Void> blocked() {
-    GroupMerger merging = merger;
-    return merging == null ? super.blocked() : merging.blocked();
+    GroupMerger activeMerger = merger;
+    return activeMerger == null ? super.blocked() : activeMerger.blocked();
   }
 
   @Override
   protected @Nullable VectorBatch output() {
-    GroupMerger merging = merger;
-    if (merging != null) {
-      return merging.next();
+    GroupMerger activeMerger = merger;
+    if (activeMerger != null) {
+      return activeMerger.next();
     }
     VectorBatch rows = passThroughRows;
     if (rows != null) {
@@ -325,9 +328,9 @@ public final class AggregationOperator extends SpillingOperator {
 
   @Override
   public boolean isFinished() {
-    GroupMerger merging = merger;
-    if (merging != null) {
-      return merging.isFinished();
+    GroupMerger activeMerger = merger;
+    if (activeMerger != null) {
+      return activeMerger.isFinished();
     }
     return isClosed()
         || (isFinishing()
@@ -342,10 +345,10 @@ public final class AggregationOperator extends SpillingOperator {
     table = null;
     functions = List.of();
     passThroughRows = null;
-    GroupMerger merging = merger;
+    GroupMerger activeMerger = merger;
     merger = null;
-    if (merging != null) {
-      merging.close();
+    if (activeMerger != null) {
+      activeMerger.close();
     }
     SpilledGroups files = spilled;
     spilled = null;

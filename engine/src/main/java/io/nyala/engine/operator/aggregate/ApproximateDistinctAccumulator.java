@@ -72,17 +72,17 @@ final class ApproximateDistinctAccumulator implements Accumulator {
         HllSketch other =
             HllSketch.heapify(
                 Memory.wrap(vector.data()).region(vector.starts()[p], vector.lengths()[p]));
-        HllSketch present = sketchesByGroup[rowGroups[i]];
-        if (present == null) {
+        HllSketch existing = sketchesByGroup[rowGroups[i]];
+        if (existing == null) {
           sketchesByGroup[rowGroups[i]] = other;
           bytes += sketchBytes(other);
         } else {
           Union union = new Union(LOG2_REGISTER_COUNT);
-          union.update(present);
+          union.update(existing);
           union.update(other);
           HllSketch merged = union.getResult(TYPE);
           sketchesByGroup[rowGroups[i]] = merged;
-          bytes += sketchBytes(merged) - sketchBytes(present);
+          bytes += sketchBytes(merged) - sketchBytes(existing);
         }
       }
     }
@@ -124,8 +124,8 @@ final class ApproximateDistinctAccumulator implements Accumulator {
   public long growthBytes(DecodedColumn[] arguments, int groupCount, int count) {
     // Heuristic: a batch spread over many groups creates only small sketches, and a batch with few
     // groups can grow only a few sketches to their full size.
-    long most = Math.min(count, Math.max(16L, count / 64)) * MAX_SKETCH_BYTES;
-    return most + (SKETCH_OVERHEAD_BYTES + 64L) * count + 8L * (groupCount + count);
+    long fullSketchBytes = Math.min(count, Math.max(16L, count / 64)) * MAX_SKETCH_BYTES;
+    return fullSketchBytes + (SKETCH_OVERHEAD_BYTES + 64L) * count + 8L * (groupCount + count);
   }
 
   @Override

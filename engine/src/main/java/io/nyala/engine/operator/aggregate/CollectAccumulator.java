@@ -60,13 +60,13 @@ final class CollectAccumulator implements Accumulator {
   public void add(int[] groups, int count, DecodedColumn[] arguments) {
     DecodedColumn column = arguments[0];
     int[] positions = new int[count];
-    int present = 0;
+    int nonNullCount = 0;
     for (int i = 0; i < count; i++) {
       if (!column.isNull(i)) {
-        positions[present++] = i;
+        positions[nonNullCount++] = i;
       }
     }
-    append(groups, column, positions, present);
+    append(groups, column, positions, nonNullCount);
   }
 
   /**
@@ -76,29 +76,29 @@ final class CollectAccumulator implements Accumulator {
    * @param positions positions of the rows to add, both in {@code groups} and in the column
    */
   private void append(int[] groups, DecodedColumn column, int[] positions, int count) {
-    int[] taken = positions;
-    int kept = count;
+    int[] positionsToAdd = positions;
+    int addedCount = count;
     GroupTable distinct = distinctValues;
     if (distinct != null && count > 0) {
-      long[] owners = new long[count];
+      long[] groupNumbers = new long[count];
       for (int i = 0; i < count; i++) {
-        owners[i] = groups[positions[i]];
+        groupNumbers[i] = groups[positions[i]];
       }
       DecodedColumn[] keys = {
-        DecodedColumn.of(new LongVector(count, null, owners)), column.select(positions, count)
+        DecodedColumn.of(new LongVector(count, null, groupNumbers)), column.select(positions, count)
       };
-      int[] fresh = new int[count];
-      kept = DistinctRows.findFirstOccurrences(distinct, keys, count, fresh);
-      taken = new int[kept];
-      for (int i = 0; i < kept; i++) {
-        taken[i] = positions[fresh[i]];
+      int[] firstOccurrences = new int[count];
+      addedCount = DistinctRows.findFirstOccurrences(distinct, keys, count, firstOccurrences);
+      positionsToAdd = new int[addedCount];
+      for (int i = 0; i < addedCount; i++) {
+        positionsToAdd[i] = positions[firstOccurrences[i]];
       }
     }
     int row = values.size();
-    nextRows.ensureCapacity(row + kept);
-    values.append(column, taken, kept);
-    for (int i = 0; i < kept; i++) {
-      link(groups[taken[i]], row + i);
+    nextRows.ensureCapacity(row + addedCount);
+    values.append(column, positionsToAdd, addedCount);
+    for (int i = 0; i < addedCount; i++) {
+      link(groups[positionsToAdd[i]], row + i);
     }
   }
 
@@ -115,16 +115,16 @@ final class CollectAccumulator implements Accumulator {
   @Override
   public void merge(int[] groups, int count, DecodedColumn[] state) {
     ElementRanges ranges = ElementRanges.of(state[0], count);
-    int[] owners = new int[ranges.total()];
+    int[] groupNumbers = new int[ranges.total()];
     int element = 0;
     for (int i = 0; i < count; i++) {
-      Arrays.fill(owners, element, element + ranges.lengths()[i], groups[i]);
+      Arrays.fill(groupNumbers, element, element + ranges.lengths()[i], groups[i]);
       element += ranges.lengths()[i];
     }
-    int[] positions = new int[owners.length];
+    int[] positions = new int[groupNumbers.length];
     Arrays.setAll(positions, i -> i);
     DecodedColumn elements = ranges.select(state[0].base().children().get(0));
-    append(owners, elements, positions, positions.length);
+    append(groupNumbers, elements, positions, positions.length);
   }
 
   @Override

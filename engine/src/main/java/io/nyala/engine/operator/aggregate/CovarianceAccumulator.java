@@ -68,8 +68,8 @@ final class CovarianceAccumulator implements Accumulator {
     sums[sum].set(group, Double.doubleToRawLongBits(value));
   }
 
-  private void increase(int sum, int group, double by) {
-    put(sum, group, get(sum, group) + by);
+  private void increase(int sum, int group, double delta) {
+    put(sum, group, get(sum, group) + delta);
   }
 
   @Override
@@ -116,12 +116,12 @@ final class CovarianceAccumulator implements Accumulator {
   }
 
   private void mergeState(int group, long n, double[] other) {
-    long present = counts.get(group);
-    long total = present + n;
+    long existingCount = counts.get(group);
+    long total = existingCount + n;
     counts.set(group, total);
     double first = other[FIRST_MEAN] - get(FIRST_MEAN, group);
     double second = other[SECOND_MEAN] - get(SECOND_MEAN, group);
-    double weight = (double) present * n / total;
+    double weight = (double) existingCount * n / total;
     increase(FIRST_MEAN, group, first * n / total);
     increase(SECOND_MEAN, group, second * n / total);
     increase(FIRST_SQUARES, group, other[FIRST_SQUARES] + first * first * weight);

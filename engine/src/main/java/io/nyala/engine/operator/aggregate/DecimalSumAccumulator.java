@@ -288,16 +288,16 @@ final class DecimalSumAccumulator implements Accumulator {
     boolean[] nulls = new boolean[count];
     long[] resultHigh = new long[count];
     long[] resultLow = new long[count];
-    boolean found = false;
+    boolean hasNulls = false;
     for (int i = 0; i < count; i++) {
       long valueHigh = highHalf(from + i);
       long valueLow = lowHalf(from + i);
       nulls[i] = count(from + i) < 1 || !Decimals.fits(valueHigh, valueLow, sumType.precision());
-      found |= nulls[i];
+      hasNulls |= nulls[i];
       resultHigh[i] = nulls[i] ? 0 : valueHigh;
       resultLow[i] = nulls[i] ? 0 : valueLow;
     }
-    return toVector(sumType, found ? nulls : null, resultHigh, resultLow);
+    return toVector(sumType, hasNulls ? nulls : null, resultHigh, resultLow);
   }
 
   private static Vector toVector(

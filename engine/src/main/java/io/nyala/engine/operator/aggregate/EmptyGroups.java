@@ -10,11 +10,11 @@ final class EmptyGroups {
   /** Returns flags that are true for groups with a count below 1, or null if there are none. */
   static boolean @Nullable [] toNullFlags(LongPages counts, int from, int count) {
     boolean[] nulls = new boolean[count];
-    boolean found = false;
+    boolean hasNulls = false;
     for (int i = 0; i < count; i++) {
       nulls[i] = counts.get(from + i) < 1;
-      found |= nulls[i];
+      hasNulls |= nulls[i];
     }
-    return found ? nulls : null;
+    return hasNulls ? nulls : null;
   }
 }

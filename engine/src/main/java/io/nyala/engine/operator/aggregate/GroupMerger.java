@@ -112,11 +112,11 @@ final class GroupMerger implements AutoCloseable {
    * Creates one function per call, with its arguments remapped to the columns of the spill files.
    */
   private List<AggregateFunction> createFunctions() {
-    List<AggregateFunction> made = new ArrayList<>();
+    List<AggregateFunction> created = new ArrayList<>();
     for (int i = 0; i < calls.size(); i++) {
-      made.add(createFunction(i));
+      created.add(createFunction(i));
     }
-    return made;
+    return created;
   }
 
   private AggregateFunction createFunction(int index) {
@@ -128,7 +128,7 @@ final class GroupMerger implements AutoCloseable {
     boolean distinct = stateWidths.get(index) == 0;
     int from = distinct ? keyTypes.size() : next;
     int width = distinct ? call.arguments().size() : stateWidths.get(index);
-    AggregateCall moved =
+    AggregateCall remappedCall =
         new AggregateCall(
             call.function(),
             IntStream.range(from, from + width).boxed().toList(),
@@ -137,7 +137,8 @@ final class GroupMerger implements AutoCloseable {
             OptionalInt.empty(),
             call.type(),
             call.origin());
-    return new AggregateFunction(moved, distinct ? AggregateStep.SINGLE : AggregateStep.FINAL);
+    return new AggregateFunction(
+        remappedCall, distinct ? AggregateStep.SINGLE : AggregateStep.FINAL);
   }
 
   private void openFile(int index) {
@@ -231,25 +232,26 @@ final class GroupMerger implements AutoCloseable {
   private boolean add(GroupTable groups, VectorBatch batch) {
     int count = batch.size();
     DecodedColumn[] keys = DecodedColumn.of(batch, keyColumns);
-    List<AggregateFunction> fed = functionsOfOpenFile();
+    List<AggregateFunction> targetFunctions = functionsOfOpenFile();
     long growth = groups.growthBytes(keys, count);
-    for (AggregateFunction function : fed) {
+    for (AggregateFunction function : targetFunctions) {
       growth += function.growthBytes(batch, groups.size());
     }
     long needed = bytes() + growth;
     if (canDivide()) {
-      boolean small = needed <= context.memory().workingBytes();
-      if ((!small && context.memory().isNearLimit()) || !context.memory().trySet(needed)) {
+      boolean fitsWorkingMemory = needed <= context.memory().workingBytes();
+      if ((!fitsWorkingMemory && context.memory().isNearLimit())
+          || !context.memory().trySet(needed)) {
         divide(batch.columnCount());
         return false;
       }
     } else {
       context.memory().set(needed);
     }
-    int[] numbers = new int[count];
-    groups.assign(keys, count, numbers);
-    for (AggregateFunction function : fed) {
-      function.add(batch, numbers, count, groups.size());
+    int[] groupNumbers = new int[count];
+    groups.assign(keys, count, groupNumbers);
+    for (AggregateFunction function : targetFunctions) {
+      function.add(batch, groupNumbers, count, groups.size());
     }
     context.memory().set(bytes());
     return true;
@@ -280,26 +282,26 @@ final class GroupMerger implements AutoCloseable {
       table = null;
       functions = List.of();
       context.memory().set(readAheadBytes + SpilledGroups.bytesForDividing(context));
-      SpilledGroups made = newSpilledGroups(current);
-      childPartitions = made;
-      var unused = pendingWrite.begin(made.divide(current));
+      SpilledGroups created = newSpilledGroups(current);
+      childPartitions = created;
+      var unused = pendingWrite.begin(created.divide(current));
       return;
     }
     // The file is read again from its start, in parts. Reset the functions that have already
     // consumed some of its values.
-    List<AggregateFunction> fresh = new ArrayList<>(functions);
+    List<AggregateFunction> resetFunctions = new ArrayList<>(functions);
     for (AggregateFunction function : functionsOfOpenFile()) {
       int index = functions.indexOf(function);
-      fresh.set(index, createFunction(index));
+      resetFunctions.set(index, createFunction(index));
     }
-    functions = fresh;
+    functions = resetFunctions;
     context.memory().set(bytes() + SpilledGroups.bytesForDividing(context));
-    SpilledGroups maker = newSpilledGroups(current);
-    PartitionFiles files = maker.createDistinctValueFiles();
+    SpilledGroups partitioner = newSpilledGroups(current);
+    PartitionFiles files = partitioner.createDistinctValueFiles();
     distinctValueParts = files;
     var unused =
         pendingWrite.begin(
-            maker.divideDistinctValues(current.files().get(fileIndex), files, columns));
+            partitioner.divideDistinctValues(current.files().get(fileIndex), files, columns));
   }
 
   private SpilledGroups newSpilledGroups(GroupPartition current) {
@@ -308,15 +310,15 @@ final class GroupMerger implements AutoCloseable {
   }
 
   private void onPartitionDivided() {
-    SpilledGroups made = childPartitions;
+    SpilledGroups created = childPartitions;
     GroupPartition current = partition;
     PartitionFiles files = distinctValueParts;
-    if (made != null && current != null) {
+    if (created != null && current != null) {
       childPartitions = null;
-      for (GroupPartition child : made.partitions()) {
-        boolean stuck = child.rows() > MAX_USEFUL_PARTITION_SHARE * current.rows();
+      for (GroupPartition child : created.partitions()) {
+        boolean isSkewed = child.rows() > MAX_USEFUL_PARTITION_SHARE * current.rows();
         pendingPartitions.addFirst(
-            stuck ? new GroupPartition(child.files(), MAX_PARTITIONING_LEVEL) : child);
+            isSkewed ? new GroupPartition(child.files(), MAX_PARTITIONING_LEVEL) : child);
       }
       startNextPartition();
     } else if (files != null) {
@@ -332,15 +334,16 @@ final class GroupMerger implements AutoCloseable {
    * i-th DISTINCT call for file i.
    */
   private List<AggregateFunction> functionsOfOpenFile() {
-    List<AggregateFunction> fed = new ArrayList<>();
+    List<AggregateFunction> targetFunctions = new ArrayList<>();
     int distinct = 0;
     for (AggregateFunction function : functions) {
-      boolean wanted = function.distinctValues() == null ? fileIndex == 0 : ++distinct == fileIndex;
-      if (wanted) {
-        fed.add(function);
+      boolean readsOpenFile =
+          function.distinctValues() == null ? fileIndex == 0 : ++distinct == fileIndex;
+      if (readsOpenFile) {
+        targetFunctions.add(function);
       }
     }
-    return fed;
+    return targetFunctions;
   }
 
   private long bytes() {
@@ -381,9 +384,9 @@ final class GroupMerger implements AutoCloseable {
     functions = List.of();
     pendingBatch = null;
     closeDistinctParts();
-    SpilledGroups made = childPartitions;
-    if (made != null) {
-      made.close();
+    SpilledGroups created = childPartitions;
+    if (created != null) {
+      created.close();
     }
     GroupPartition current = partition;
     if (current != null) {

@@ -19,7 +19,7 @@ final class GroupOutput {
    *
    * @param table null for the single group without keys
    * @param end total number of groups
-   * @param held bytes that the operator holds in addition to the batch
+   * @param operatorBytes bytes that the operator holds in addition to the batch
    */
   static VectorBatch nextBatch(
       OperatorContext context,
@@ -27,14 +27,15 @@ final class GroupOutput {
       List<AggregateFunction> functions,
       int from,
       int end,
-      long held) {
-    long all = table == null ? 0 : table.bytes();
+      long operatorBytes) {
+    long totalBytes = table == null ? 0 : table.bytes();
     for (AggregateFunction function : functions) {
-      all += function.bytes();
+      totalBytes += function.bytes();
     }
-    int most = Math.min(context.batchRows(all, end), end - from);
-    int count = countGroupsThatFit(table, functions, from, most, context.memory().batchBytes());
-    context.memory().set(held + variableLengthBytes(table, functions, from, count));
+    int maxGroups = Math.min(context.batchRows(totalBytes, end), end - from);
+    int count =
+        countGroupsThatFit(table, functions, from, maxGroups, context.memory().batchBytes());
+    context.memory().set(operatorBytes + variableLengthBytes(table, functions, from, count));
     List<Vector> columns = new ArrayList<>();
     if (table != null) {
       columns.addAll(List.of(table.keys(from, count)));
@@ -42,7 +43,7 @@ final class GroupOutput {
     for (AggregateFunction function : functions) {
       function.write(from, count, columns);
     }
-    context.memory().set(held); // the driver accounts for the returned batch
+    context.memory().set(operatorBytes); // the driver accounts for the returned batch
     return new VectorBatch(count, columns.toArray(Vector[]::new));
   }
 
@@ -51,9 +52,9 @@ final class GroupOutput {
       @Nullable GroupTable table,
       List<AggregateFunction> functions,
       int from,
-      int most,
+      int maxGroups,
       long bytes) {
-    int count = most;
+    int count = maxGroups;
     while (count > 1 && variableLengthBytes(table, functions, from, count) > 2 * bytes) {
       count /= 2;
     }

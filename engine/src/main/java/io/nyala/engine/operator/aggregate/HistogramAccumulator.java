@@ -100,28 +100,28 @@ final class HistogramAccumulator implements Accumulator {
     DecodedColumn bins = arguments[1];
     for (int i = 0; i < count; i++) {
       if (!values.isNull(i) && !bins.isNull(i)) {
-        long most = ((LongVector) bins.base()).values()[bins.basePosition(i)];
-        if (most < 2 || most > MAX_BINS) {
+        long binLimit = ((LongVector) bins.base()).values()[bins.basePosition(i)];
+        if (binLimit < 2 || binLimit > MAX_BINS) {
           throw new NyalaException(
               ErrorCode.SEMANTIC_ERROR,
               "histogram_numeric() needs nb to be at least 2 and at most "
                   + MAX_BINS
                   + ", but you supplied nb = "
-                  + most);
+                  + binLimit);
         }
         add(
             rowGroups[i],
-            (int) most,
+            (int) binLimit,
             ((DoubleVector) values.base()).values()[values.basePosition(i)],
             1);
       }
     }
   }
 
-  private void add(int group, int most, double value, double weight) {
+  private void add(int group, int binLimit, double value, double weight) {
     GroupHistogram histogram = groups[group];
     if (histogram == null) {
-      histogram = new GroupHistogram(most);
+      histogram = new GroupHistogram(binLimit);
       groups[group] = histogram;
       bytes += histogram.bytes();
     }
@@ -133,7 +133,7 @@ final class HistogramAccumulator implements Accumulator {
   @Override
   public void merge(int[] rowGroups, int count, DecodedColumn[] state) {
     var bins = io.nyala.semantics.vector.VectorView.of(state[1].base());
-    long[] most = ((LongVector) state[0].base()).values();
+    long[] binLimit = ((LongVector) state[0].base()).values();
     for (int i = 0; i < count; i++) {
       if (state[0].isNull(i)) {
         continue;
@@ -144,7 +144,7 @@ final class HistogramAccumulator implements Accumulator {
         int bin = bins.child(0).index(k);
         add(
             rowGroups[i],
-            (int) most[state[0].basePosition(i)],
+            (int) binLimit[state[0].basePosition(i)],
             bins.child(0).child(0).getDouble(bin),
             bins.child(0).child(1).getDouble(bin));
       }
@@ -153,14 +153,14 @@ final class HistogramAccumulator implements Accumulator {
 
   @Override
   public Vector[] state(int from, int count) {
-    long[] most = new long[count];
+    long[] binLimit = new long[count];
     boolean[] nulls = new boolean[count];
     for (int i = 0; i < count; i++) {
       GroupHistogram histogram = groups[from + i];
       nulls[i] = histogram == null;
-      most[i] = histogram == null ? 0 : histogram.maxBins;
+      binLimit[i] = histogram == null ? 0 : histogram.maxBins;
     }
-    return new Vector[] {new LongVector(count, nulls, most), result(from, count)};
+    return new Vector[] {new LongVector(count, nulls, binLimit), result(from, count)};
   }
 
   @Override

@@ -96,11 +96,13 @@ final class PartialAggregationPolicy {
    */
   private boolean checkGroupRateIsSteady(int groups) {
     if (groups >= Math.max(CACHE_RESIDENT_GROUPS, 3L * groupsAtLastCheck)) {
-      double since = (double) (groups - groupsAtLastCheck) / (rowsInRound - rowsAtLastCheck);
+      double recentGroupRate =
+          (double) (groups - groupsAtLastCheck) / (rowsInRound - rowsAtLastCheck);
       groupRateIsSteady =
           rowsAtLastCheck == 0
-              ? since > ALL_DIFFERENT_THRESHOLD
-              : since > STEADY_RATE_THRESHOLD * ((double) groupsAtLastCheck / rowsAtLastCheck);
+              ? recentGroupRate > ALL_DIFFERENT_THRESHOLD
+              : recentGroupRate
+                  > STEADY_RATE_THRESHOLD * ((double) groupsAtLastCheck / rowsAtLastCheck);
       rowsAtLastCheck = rowsInRound;
       groupsAtLastCheck = groups;
     }
@@ -142,12 +144,12 @@ final class PartialAggregationPolicy {
   static int[] frequentGroups(int[] groups) {
     int[] sorted = groups.clone();
     Arrays.sort(sorted);
-    int least = Math.max(2, sorted.length / FREQUENT_KEY_DIVISOR);
+    int minRows = Math.max(2, sorted.length / FREQUENT_KEY_DIVISOR);
     int count = 0;
     int begin = 0;
     for (int i = 1; i <= sorted.length; i++) {
       if (i == sorted.length || sorted[i] != sorted[begin]) {
-        if (i - begin >= least) {
+        if (i - begin >= minRows) {
           sorted[count++] = sorted[begin];
         }
         begin = i;

@@ -68,8 +68,8 @@ final class PercentileAccumulator implements Accumulator {
         int group = rowGroups[i];
         Quantiles quantiles = groups[group];
         if (quantiles == null) {
-          double[] asked = readFractions(fractions.base(), fractions.basePosition(i));
-          quantiles = new Quantiles(asked, readBinCount(arguments, i));
+          double[] requestedFractions = readFractions(fractions.base(), fractions.basePosition(i));
+          quantiles = new Quantiles(requestedFractions, readBinCount(arguments, i));
           groups[group] = quantiles;
           bytes += quantiles.bytes();
         }
@@ -89,14 +89,14 @@ final class PercentileAccumulator implements Accumulator {
       return new double[] {requireValidFraction(((DoubleVector) base).values()[position])};
     }
     VectorView view = VectorView.of(base);
-    double[] asked = new double[view.length(position)];
-    for (int i = 0; i < asked.length; i++) {
+    double[] requestedFractions = new double[view.length(position)];
+    for (int i = 0; i < requestedFractions.length; i++) {
       int element = view.start(position) + i;
-      asked[i] =
+      requestedFractions[i] =
           requireValidFraction(
               view.child(0).isNull(element) ? Double.NaN : view.child(0).getDouble(element));
     }
-    return asked;
+    return requestedFractions;
   }
 
   private static double value(DecodedColumn column, int position) {
@@ -106,14 +106,15 @@ final class PercentileAccumulator implements Accumulator {
   }
 
   private double requireValidFraction(double fraction) {
-    boolean open = kind == Kind.APPROXIMATE;
-    boolean fits = open ? fraction > 0 && fraction < 1 : fraction >= 0 && fraction <= 1;
-    if (!fits) {
+    boolean excludesBounds = kind == Kind.APPROXIMATE;
+    boolean isValid =
+        excludesBounds ? fraction > 0 && fraction < 1 : fraction >= 0 && fraction <= 1;
+    if (!isValid) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
           function
               + " requires a percentile "
-              + (open ? "strictly between 0 and 1" : "from 0 to 1")
+              + (excludesBounds ? "strictly between 0 and 1" : "from 0 to 1")
               + ", but it is "
               + fraction);
     }
@@ -149,14 +150,14 @@ final class PercentileAccumulator implements Accumulator {
       if (!state[0].isNull(i)) {
         int p = state[0].basePosition(i);
         Quantiles other = Quantiles.read(vector.data(), vector.starts()[p], vector.lengths()[p]);
-        Quantiles present = groups[rowGroups[i]];
-        if (present == null) {
+        Quantiles existing = groups[rowGroups[i]];
+        if (existing == null) {
           groups[rowGroups[i]] = other;
           recordGrowth(other, 0);
         } else {
-          long before = present.bytes();
-          present.merge(other);
-          recordGrowth(present, before);
+          long before = existing.bytes();
+          existing.merge(other);
+          recordGrowth(existing, before);
         }
       }
     }

@@ -116,23 +116,23 @@ final class Quantiles {
   private void mergeTail() {
     double[] mergedValues = new double[values.length];
     long[] mergedCounts = new long[values.length];
-    int kept = 0;
+    int outputSize = 0;
     int left = 0;
     int right = sortedCount;
     while (left < sortedCount || right < size) {
       boolean takeLeft =
           right == size || left < sortedCount && Double.compare(values[left], values[right]) <= 0;
       int from = takeLeft ? left++ : right++;
-      if (kept > 0 && mergedValues[kept - 1] == values[from]) {
-        mergedCounts[kept - 1] += counts[from];
+      if (outputSize > 0 && mergedValues[outputSize - 1] == values[from]) {
+        mergedCounts[outputSize - 1] += counts[from];
       } else {
-        mergedValues[kept] = values[from];
-        mergedCounts[kept++] = counts[from];
+        mergedValues[outputSize] = values[from];
+        mergedCounts[outputSize++] = counts[from];
       }
     }
     values = mergedValues;
     counts = mergedCounts;
-    size = kept;
+    size = outputSize;
   }
 
   /**
@@ -141,28 +141,29 @@ final class Quantiles {
    */
   private void mergeNearestValues() {
     while (size > maxBins) {
-      int closing = size - maxBins;
-      double[] byWidth = new double[size - 1];
-      for (int i = 0; i < byWidth.length; i++) {
-        byWidth[i] = values[i + 1] - values[i];
+      int mergesLeft = size - maxBins;
+      double[] sortedGaps = new double[size - 1];
+      for (int i = 0; i < sortedGaps.length; i++) {
+        sortedGaps[i] = values[i + 1] - values[i];
       }
-      Arrays.sort(byWidth);
-      double widest = byWidth[closing - 1];
-      int kept = 0;
-      for (int i = 0; i < size; kept++) {
-        boolean pair = closing > 0 && i + 1 < size && values[i + 1] - values[i] <= widest;
+      Arrays.sort(sortedGaps);
+      double maxGapToMerge = sortedGaps[mergesLeft - 1];
+      int outputSize = 0;
+      for (int i = 0; i < size; outputSize++) {
+        boolean mergesPair =
+            mergesLeft > 0 && i + 1 < size && values[i + 1] - values[i] <= maxGapToMerge;
         long weight = counts[i];
         double value = values[i];
-        if (pair) {
+        if (mergesPair) {
           weight += counts[i + 1];
           value = (values[i] * counts[i] + values[i + 1] * counts[i + 1]) / weight;
-          closing--;
+          mergesLeft--;
         }
-        values[kept] = value;
-        counts[kept] = weight;
-        i += pair ? 2 : 1;
+        values[outputSize] = value;
+        counts[outputSize] = weight;
+        i += mergesPair ? 2 : 1;
       }
-      size = kept;
+      size = outputSize;
     }
   }
 
@@ -200,10 +201,10 @@ final class Quantiles {
   }
 
   private double valueAt(long position) {
-    long seen = 0;
+    long cumulativeCount = 0;
     int i = 0;
-    while (i < size - 1 && seen + counts[i] <= position) {
-      seen += counts[i++];
+    while (i < size - 1 && cumulativeCount + counts[i] <= position) {
+      cumulativeCount += counts[i++];
     }
     return values[i];
   }
@@ -214,15 +215,16 @@ final class Quantiles {
    */
   double histogramQuantile(double fraction) {
     compact();
-    double wanted = fraction * totalCount();
-    long seen = 0;
+    double targetCount = fraction * totalCount();
+    long cumulativeCount = 0;
     for (int i = 0; i < size; i++) {
-      if (seen + counts[i] >= wanted) {
+      if (cumulativeCount + counts[i] >= targetCount) {
         return i == 0
             ? values[0]
-            : values[i - 1] + (wanted - seen) * (values[i] - values[i - 1]) / counts[i];
+            : values[i - 1]
+                + (targetCount - cumulativeCount) * (values[i] - values[i - 1]) / counts[i];
       }
-      seen += counts[i];
+      cumulativeCount += counts[i];
     }
     return values[size - 1];
   }

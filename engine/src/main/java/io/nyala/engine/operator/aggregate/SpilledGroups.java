@@ -69,9 +69,9 @@ final class SpilledGroups implements AutoCloseable {
           writeStates(table, groups, functions);
           int set = 1;
           for (AggregateFunction function : functions) {
-            GroupTable seen = function.distinctValues();
-            if (seen != null) {
-              writeDistinctValues(table, seen, files.get(set++));
+            GroupTable distinctValues = function.distinctValues();
+            if (distinctValues != null) {
+              writeDistinctValues(table, distinctValues, files.get(set++));
             }
           }
         });
@@ -88,8 +88,8 @@ final class SpilledGroups implements AutoCloseable {
     Writer writer = new Writer(files.get(0));
     int count;
     for (int from = 0; from < groups; from += count) {
-      int most = Math.min(chunk, groups - from);
-      count = GroupOutput.countGroupsThatFit(table, functions, from, most, CHUNK_BYTES);
+      int maxGroups = Math.min(chunk, groups - from);
+      count = GroupOutput.countGroupsThatFit(table, functions, from, maxGroups, CHUNK_BYTES);
       List<Vector> columns = new ArrayList<>();
       if (table != null) {
         columns.addAll(Arrays.asList(table.keys(from, count)));
@@ -107,11 +107,11 @@ final class SpilledGroups implements AutoCloseable {
   }
 
   private void writeDistinctValues(
-      @Nullable GroupTable table, GroupTable seen, PartitionFiles partitions) {
+      @Nullable GroupTable table, GroupTable distinctValues, PartitionFiles partitions) {
     Writer writer = new Writer(partitions);
-    for (int from = 0; from < seen.size(); from += MAX_CHUNK_ROWS) {
-      int count = Math.min(MAX_CHUNK_ROWS, seen.size() - from);
-      Vector[] entries = seen.keys(from, count);
+    for (int from = 0; from < distinctValues.size(); from += MAX_CHUNK_ROWS) {
+      int count = Math.min(MAX_CHUNK_ROWS, distinctValues.size() - from);
+      Vector[] entries = distinctValues.keys(from, count);
       List<Vector> columns = new ArrayList<>();
       if (table != null) {
         long[] numbers = ((LongVector) DecodedColumn.of(entries[0]).base()).values();
@@ -210,8 +210,9 @@ final class SpilledGroups implements AutoCloseable {
    * group's keys and the values. Equal values are in the same partition, but the values of a group
    * are in many partitions.
    */
-  CompletableFuture<Void> divideDistinctValues(SpillFile seen, PartitionFiles target, int columns) {
-    return area.submit(() -> copyRows(seen, new Writer(target, columns)));
+  CompletableFuture<Void> divideDistinctValues(
+      SpillFile distinctValues, PartitionFiles target, int columns) {
+    return area.submit(() -> copyRows(distinctValues, new Writer(target, columns)));
   }
 
   /** Creates the files for {@link #divideDistinctValues}. */

@@ -88,8 +88,8 @@ final class StoredValueAccumulator implements Accumulator {
    * Returns whether a new value replaces the stored value, given the result of comparing the stored
    * value with the new one.
    */
-  private boolean shouldReplace(int presentToValue) {
-    return retention == Retention.LARGEST ? presentToValue < 0 : presentToValue > 0;
+  private boolean shouldReplace(int comparison) {
+    return retention == Retention.LARGEST ? comparison < 0 : comparison > 0;
   }
 
   private boolean shouldReplace(DecodedColumn column, int present, int position) {

@@ -82,21 +82,21 @@ final class VarianceAccumulator implements Accumulator {
   }
 
   private void mergeState(int group, long n, double sum, double square) {
-    long present = counts.get(group);
-    if (present == 0) {
+    long existingCount = counts.get(group);
+    if (existingCount == 0) {
       counts.set(group, n);
       put(sums, group, sum);
       put(squares, group, square);
       return;
     }
-    double presentSum = get(sums, group);
-    double difference = (double) present / n * sum - presentSum;
+    double existingSum = get(sums, group);
+    double difference = (double) existingCount / n * sum - existingSum;
     double merged =
         get(squares, group)
             + square
-            + difference * difference * (n / ((double) present * (present + n)));
-    counts.set(group, present + n);
-    put(sums, group, presentSum + sum);
+            + difference * difference * (n / ((double) existingCount * (existingCount + n)));
+    counts.set(group, existingCount + n);
+    put(sums, group, existingSum + sum);
     put(squares, group, merged);
   }
 

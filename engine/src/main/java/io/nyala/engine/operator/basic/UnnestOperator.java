@@ -65,10 +65,10 @@ public final class UnnestOperator implements Operator {
     }
     int[] rows = new int[context.batchRows()];
     int[] elements = new int[rows.length];
-    int[] numbers = new int[rows.length];
-    int count = findOutputRows(input.size(), column, rows, elements, numbers);
+    int[] elementNumbers = new int[rows.length];
+    int count = findOutputRows(input.size(), column, rows, elements, elementNumbers);
     VectorBatch output =
-        count == 0 ? null : buildOutput(input, column, rows, elements, numbers, count);
+        count == 0 ? null : buildOutput(input, column, rows, elements, elementNumbers, count);
     if (currentRow == input.size()) {
       batch = null;
       collections = null;
@@ -79,7 +79,7 @@ public final class UnnestOperator implements Operator {
 
   /** Finds the next output rows, as many as fit into the batch. */
   private int findOutputRows(
-      int size, DecodedColumn column, int[] rows, int[] elements, int[] numbers) {
+      int size, DecodedColumn column, int[] rows, int[] elements, int[] elementNumbers) {
     RangeVector ranges = (RangeVector) column.base();
     int count = 0;
     while (currentRow < size && count < rows.length) {
@@ -92,7 +92,7 @@ public final class UnnestOperator implements Operator {
       int taken = Math.min(length - currentElement, rows.length - count);
       for (int i = 0; i < taken; i++) {
         rows[count] = currentRow;
-        numbers[count] = currentElement;
+        elementNumbers[count] = currentElement;
         elements[count++] = ranges.starts()[position] + currentElement++;
       }
       if (currentElement >= length) {
@@ -108,47 +108,47 @@ public final class UnnestOperator implements Operator {
       DecodedColumn column,
       int[] rows,
       int[] elements,
-      int[] numbers,
+      int[] elementNumbers,
       int count) {
     int[] exactRows = Arrays.copyOf(rows, count);
     int[] exactElements = Arrays.copyOf(elements, count);
     List<Vector> columns = new ArrayList<>();
-    for (Vector kept : input.columns()) {
-      columns.add(Selection.rows(kept, exactRows));
+    for (Vector inputColumn : input.columns()) {
+      columns.add(Selection.rows(inputColumn, exactRows));
     }
     if (unnest.numbered()) {
-      columns.add(elementNumberColumn(exactElements, numbers));
+      columns.add(elementNumberColumn(exactElements, elementNumbers));
     }
-    boolean missing = unnest.keepsEmpty() && contains(exactElements, NO_ELEMENT);
+    boolean hasEmptyCollection = unnest.keepsEmpty() && contains(exactElements, NO_ELEMENT);
     for (int i = 0; i < elementTypes.size(); i++) {
       Vector child = column.base().children().get(i);
       columns.add(
-          missing
+          hasEmptyCollection
               ? gatherWithNulls(elementTypes.get(i), child, exactElements)
               : Selection.rows(child, exactElements));
     }
     return new VectorBatch(count, columns.toArray(Vector[]::new));
   }
 
-  private static boolean contains(int[] values, int wanted) {
+  private static boolean contains(int[] values, int target) {
     for (int value : values) {
-      if (value == wanted) {
+      if (value == target) {
         return true;
       }
     }
     return false;
   }
 
-  private static Vector elementNumberColumn(int[] elements, int[] numbers) {
+  private static Vector elementNumberColumn(int[] elements, int[] elementNumbers) {
     long[] values = new long[elements.length];
     boolean[] nulls = new boolean[elements.length];
-    boolean missing = false;
+    boolean hasEmptyCollection = false;
     for (int i = 0; i < values.length; i++) {
-      values[i] = numbers[i];
+      values[i] = elementNumbers[i];
       nulls[i] = elements[i] == NO_ELEMENT;
-      missing |= nulls[i];
+      hasEmptyCollection |= nulls[i];
     }
-    return new LongVector(values.length, missing ? nulls : null, values);
+    return new LongVector(values.length, hasEmptyCollection ? nulls : null, values);
   }
 
   private static Vector gatherWithNulls(DataType type, Vector child, int[] elements) {

@@ -30,7 +30,7 @@ public final class RowRouter {
   /**
    * Creates the router of one driver.
    *
-   * @param limit maximum bytes of input batches to buffer while small outputs are coalesced
+   * @param limitBytes maximum bytes of input batches to buffer while small outputs are coalesced
    * @param bucketHash Hive's bucket hash over the routing columns; null unless the routing is
    *     BUCKET
    * @param bucketConsumers the consumer of each bucket; if empty, buckets are assigned to consumers
@@ -42,7 +42,7 @@ public final class RowRouter {
       OperatorContext context,
       OutputRouting routing,
       OutputBuffer buffer,
-      long limit,
+      long limitBytes,
       @Nullable ColumnEvaluator bucketHash,
       int[] bucketConsumers,
       FrequentKeys.@Nullable Sampler frequentKeys) {
@@ -57,7 +57,7 @@ public final class RowRouter {
             context.memory(),
             buffer.partitionCount(),
             context.batchRows(),
-            limit,
+            limitBytes,
             createReceiver());
   }
 

@@ -66,7 +66,7 @@ public final class CompiledExpressions implements ProcessorFactory {
         compile(Optional.ofNullable(filter), projections, constants, cancellation);
     // Selective decoding may evaluate the filter a second time, so it requires a deterministic
     // filter.
-    boolean mayBeFew = filter == null || isDeterministic(filter);
+    boolean canDecodeSelectively = filter == null || isDeterministic(filter);
     return (batch, runtimeRowFilter) -> {
       int[] selected = new int[batch.size()];
       int count =
@@ -74,12 +74,12 @@ public final class CompiledExpressions implements ProcessorFactory {
       if (count == 0) {
         return new VectorBatch(0);
       }
-      if (!mayBeFew || count > batch.size() / SELECTIVE_FILTER_DIVISOR) {
+      if (!canDecodeSelectively || count > batch.size() / SELECTIVE_FILTER_DIVISOR) {
         return Selection.loaded(processor.project(batch, selected, count));
       }
-      VectorBatch few = Selection.onlyRows(batch, selected, count);
+      VectorBatch selectedRows = Selection.onlyRows(batch, selected, count);
       Arrays.setAll(selected, i -> i);
-      return Selection.loaded(processor.project(few, selected, count));
+      return Selection.loaded(processor.project(selectedRows, selected, count));
     };
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FilterProjectOperator implements Operator {
   /** Size in bytes of a string column below which batches are not made smaller. */
-  private static final int LONG_TEXT_BYTES = 256 << 10;
+  private static final int LONG_STRING_BYTES = 256 << 10;
 
   private final OperatorContext context;
   private final PageProcessor processor;
@@ -38,11 +38,11 @@ public final class FilterProjectOperator implements Operator {
 
   /**
    * Size in bytes of the long strings that the last processed rows produced; 0 if all strings were
-   * short. {@link #textRows} is the number of these rows.
+   * short. {@link #longStringRows} is the number of these rows.
    */
-  private long textBytes;
+  private long longStringBytes;
 
-  private int textRows;
+  private int longStringRows;
   private boolean finishing;
 
   public FilterProjectOperator(OperatorContext context, PageProcessor processor) {
@@ -68,9 +68,9 @@ public final class FilterProjectOperator implements Operator {
 
   @Override
   public void addInput(VectorBatch batch) {
-    int most = context.batchRows(textBytes, textRows);
-    if (most < Math.min(batch.size(), context.batchRows())) {
-      startProcessingInParts(batch, most);
+    int maxRows = context.batchRows(longStringBytes, longStringRows);
+    if (maxRows < Math.min(batch.size(), context.batchRows())) {
+      startProcessingInParts(batch, maxRows);
       return;
     }
     try {
@@ -94,11 +94,11 @@ public final class FilterProjectOperator implements Operator {
 
   private VectorBatch process(VectorBatch batch) {
     VectorBatch result = processor.process(batch, runtimeFilter);
-    textBytes = 0;
-    textRows = batch.size();
+    longStringBytes = 0;
+    longStringRows = batch.size();
     for (Vector column : result.columns()) {
-      if (column instanceof BytesVector text && text.data().length > LONG_TEXT_BYTES) {
-        textBytes += Arrays.stream(text.lengths(), 0, text.size()).asLongStream().sum();
+      if (column instanceof BytesVector strings && strings.data().length > LONG_STRING_BYTES) {
+        longStringBytes += Arrays.stream(strings.lengths(), 0, strings.size()).asLongStream().sum();
       }
     }
     return result;
@@ -112,9 +112,9 @@ public final class FilterProjectOperator implements Operator {
 
   @Override
   public @Nullable VectorBatch getOutput() {
-    VectorBatch whole = pendingBatch;
-    if (output == null && whole != null) {
-      return processNextPart(whole);
+    VectorBatch fullBatch = pendingBatch;
+    if (output == null && fullBatch != null) {
+      return processNextPart(fullBatch);
     }
     VectorBatch result = output;
     output = null;
@@ -126,14 +126,14 @@ public final class FilterProjectOperator implements Operator {
    * Processes the next rows of the batch. Returns null if none of the remaining rows passes the
    * filter.
    */
-  private @Nullable VectorBatch processNextPart(VectorBatch whole) {
-    while (nextRow < whole.size()) {
+  private @Nullable VectorBatch processNextPart(VectorBatch fullBatch) {
+    while (nextRow < fullBatch.size()) {
       context.cancellation().check();
-      int rows = Math.min(rowsPerStep, whole.size() - nextRow);
+      int rows = Math.min(rowsPerStep, fullBatch.size() - nextRow);
       try {
-        VectorBatch result = process(Selection.range(whole, nextRow, rows));
+        VectorBatch result = process(Selection.range(fullBatch, nextRow, rows));
         nextRow += rows;
-        rowsPerStep = Math.min(rowsPerStep, context.batchRows(textBytes, textRows));
+        rowsPerStep = Math.min(rowsPerStep, context.batchRows(longStringBytes, longStringRows));
         if (result.size() > 0) {
           return result;
         }

@@ -34,11 +34,14 @@ public final class GroupEndsOperator implements Operator {
   @Override
   public void addInput(VectorBatch batch) {
     VectorBatch loaded = Selection.loaded(batch);
-    VectorBatch before = pendingBatch;
-    context.memory().set(loaded.retainedBytes() + (before == null ? 0 : before.retainedBytes()));
-    if (before != null) {
-      boolean ends = !haveEqualKeys(keyViews(before), before.size() - 1, keyViews(loaded), 0);
-      output = withGroupEndColumn(before, ends);
+    VectorBatch previousBatch = pendingBatch;
+    context
+        .memory()
+        .set(loaded.retainedBytes() + (previousBatch == null ? 0 : previousBatch.retainedBytes()));
+    if (previousBatch != null) {
+      boolean ends =
+          !haveEqualKeys(keyViews(previousBatch), previousBatch.size() - 1, keyViews(loaded), 0);
+      output = withGroupEndColumn(previousBatch, ends);
     }
     pendingBatch = loaded;
   }
@@ -62,14 +65,14 @@ public final class GroupEndsOperator implements Operator {
     return true;
   }
 
-  private VectorBatch withGroupEndColumn(VectorBatch batch, boolean lastEnds) {
+  private VectorBatch withGroupEndColumn(VectorBatch batch, boolean lastRowEndsGroup) {
     int size = batch.size();
     VectorView[] views = keyViews(batch);
     long[] ends = new long[size];
     for (int row = 0; row + 1 < size && keys.length > 0; row++) {
       ends[row] = haveEqualKeys(views, row, views, row + 1) ? 0 : 1;
     }
-    ends[size - 1] = lastEnds ? 1 : 0;
+    ends[size - 1] = lastRowEndsGroup ? 1 : 0;
     Vector[] columns = new Vector[batch.columnCount() + 1];
     for (int i = 0; i < batch.columnCount(); i++) {
       columns[i] = batch.column(i);
@@ -87,8 +90,8 @@ public final class GroupEndsOperator implements Operator {
       result = withGroupEndColumn(last, true);
       pendingBatch = null;
     }
-    VectorBatch kept = pendingBatch;
-    context.memory().set(kept == null ? 0 : kept.retainedBytes());
+    VectorBatch retainedBatch = pendingBatch;
+    context.memory().set(retainedBatch == null ? 0 : retainedBatch.retainedBytes());
     return result;
   }
 

@@ -94,9 +94,9 @@ public final class JoinBridge {
     if (earlyEndAllowed || openProbes < probeDrivers) {
       return false;
     }
-    List<ReplicatedKey> more = new ArrayList<>(replicatedKeys);
-    more.add(key);
-    replicatedKeys = List.copyOf(more);
+    List<ReplicatedKey> updatedKeys = new ArrayList<>(replicatedKeys);
+    updatedKeys.add(key);
+    replicatedKeys = List.copyOf(updatedKeys);
     return true;
   }
 
@@ -120,8 +120,8 @@ public final class JoinBridge {
   }
 
   /** Lets the waiting drivers help to build the table. */
-  void shareBuild(ParallelTableBuild shared) {
-    parallelBuild = shared;
+  void shareBuild(ParallelTableBuild sharedBuild) {
+    parallelBuild = sharedBuild;
     sharedBuildStarted.complete(null);
   }
 
@@ -129,9 +129,9 @@ public final class JoinBridge {
    * Helps to build the table, if there is work to share. Call it before the table {@link #isReady}.
    */
   void helpBuild() {
-    ParallelTableBuild shared = parallelBuild;
-    if (shared != null) {
-      shared.runNextStep();
+    ParallelTableBuild sharedBuild = parallelBuild;
+    if (sharedBuild != null) {
+      sharedBuild.runNextStep();
     }
   }
 
@@ -141,12 +141,15 @@ public final class JoinBridge {
    * @param onDisk the remaining build rows; null if the table contains all of them
    */
   void publish(
-      JoinProperties joinShape, JoinTable built, @Nullable SpilledJoin onDisk, BuildSummary about) {
+      JoinProperties joinProperties,
+      JoinTable joinTable,
+      @Nullable SpilledJoin onDisk,
+      BuildSummary summary) {
     synchronized (this) {
-      properties = joinShape;
-      table = built;
+      properties = joinProperties;
+      table = joinTable;
       spilled = onDisk;
-      buildSummary = about;
+      buildSummary = summary;
     }
     parallelBuild = null;
     ready.complete(null);
@@ -163,11 +166,11 @@ public final class JoinBridge {
    * #helpBuild} with.
    */
   CompletableFuture<Void> changed() {
-    ParallelTableBuild shared = parallelBuild;
-    if (ready.isDone() || shared == null) {
+    ParallelTableBuild sharedBuild = parallelBuild;
+    if (ready.isDone() || sharedBuild == null) {
       return ready.isDone() || sharedBuildStarted.isDone() ? ready : sharedBuildStarted;
     }
-    return shared.table() == null ? shared.changed() : ready;
+    return sharedBuild.table() == null ? sharedBuild.changed() : ready;
   }
 
   boolean isReady() {
@@ -223,8 +226,11 @@ public final class JoinBridge {
 
   /** Returns the bytes that {@link #revoke} could free. */
   synchronized long revocableBytes() {
-    JoinTable built = table;
-    return built == null || built.size() == 0 || revokingContext != null || unfinishedProbes == 0
+    JoinTable joinTable = table;
+    return joinTable == null
+            || joinTable.size() == 0
+            || revokingContext != null
+            || unfinishedProbes == 0
         ? 0
         : memory.reservedBytes();
   }
@@ -245,13 +251,13 @@ public final class JoinBridge {
   private void revokeIfUnused() {
     OperatorContext context;
     SpilledJoin onDisk;
-    JoinTable built;
+    JoinTable joinTable;
     SpillArea area;
     synchronized (this) {
       context = revokingContext;
-      built = table;
+      joinTable = table;
       area = context == null ? null : context.spill();
-      if (context == null || area == null || built == null || activeTableUsers > 0) {
+      if (context == null || area == null || joinTable == null || activeTableUsers > 0) {
         return;
       }
       activeTableUsers = 1; // counts the writer as a user, so that no second write starts
@@ -262,7 +268,7 @@ public final class JoinBridge {
       }
     }
     SpilledJoin target = onDisk;
-    JoinTable source = built;
+    JoinTable source = joinTable;
     area.submit(() -> target.writeAll(source)).whenComplete((nothing, error) -> onRevoked(error));
   }
 
@@ -331,26 +337,27 @@ public final class JoinBridge {
   /**
    * Tells the bridge that a driver ends.
    *
-   * @param inside whether the driver is between {@link #tryAcquireTable} and {@link #releaseTable}
-   * @param unfinished whether the driver has not called {@link #onProbeFinished}; its remaining
+   * @param isUsingTable whether the driver is between {@link #tryAcquireTable} and {@link
+   *     #releaseTable}
+   * @param isUnfinished whether the driver has not called {@link #onProbeFinished}; its remaining
    *     output is not needed in that case
    */
-  void onProbeClosed(OperatorContext context, boolean inside, boolean unfinished) {
-    if (inside) {
+  void onProbeClosed(OperatorContext context, boolean isUsingTable, boolean isUnfinished) {
+    if (isUsingTable) {
       releaseTable();
     }
-    boolean last = false;
+    boolean isLastProbe = false;
     synchronized (this) {
       openProbes--;
-      if (unfinished) {
-        last = --unfinishedProbes == 0 && openProbes > 0;
+      if (isUnfinished) {
+        isLastProbe = --unfinishedProbes == 0 && openProbes > 0;
       }
-      if (last && revokingContext != null) {
+      if (isLastProbe && revokingContext != null) {
         lastClosedContext = context;
-        last = false;
+        isLastProbe = false;
       }
     }
-    if (last) {
+    if (isLastProbe) {
       freeTable(context);
     }
     onOperatorClosed();

@@ -97,62 +97,62 @@ public final class JoinBuildOperator extends SpillingOperator {
       keys[i] = columns[properties.buildKeys()[i]];
     }
     GroupTable keysSeen = distinctKeys;
-    PartitionBuffer leaving = buffer;
+    PartitionBuffer spillBuffer = buffer;
     long growth = store.growthBytes(columns, count);
     growth += keysSeen == null ? 0 : keysSeen.growthBytes(keys, count);
-    growth += leaving == null ? 0 : leaving.growthBytes(columns, count);
+    growth += spillBuffer == null ? 0 : spillBuffer.growthBytes(columns, count);
     if (!reserve(bytes() + growth)) {
       return false;
     }
     boolean[] nullKeys = properties.findNullKeys(keys, count);
     nullKeysSeen |= nullKeys != null;
     int[] positions = null;
-    int kept = count;
+    int rowCount = count;
     if (nullKeys != null && properties.dropsNullBuildKeys()) {
       positions = new int[count];
-      kept = 0;
+      rowCount = 0;
       for (int i = 0; i < count; i++) {
         if (!nullKeys[i]) {
-          positions[kept++] = i;
+          positions[rowCount++] = i;
         }
       }
     }
     SpilledJoin onDisk = spilled;
-    if (onDisk == null || leaving == null) {
-      append(store, columns, keys, positions, kept);
+    if (onDisk == null || spillBuffer == null) {
+      append(store, columns, keys, positions, rowCount);
     } else {
       appendOrBufferForSpill(
-          onDisk, store, leaving, columns, keys, nullKeys, count, positions, kept);
+          onDisk, store, spillBuffer, columns, keys, nullKeys, count, positions, rowCount);
     }
     memory.set(bytes());
-    if (leaving != null && leaving.isFull()) {
-      var unused = flush(leaving);
+    if (spillBuffer != null && spillBuffer.isFull()) {
+      var unused = flush(spillBuffer);
     }
     return true;
   }
 
   /**
-   * Adds the rows {@code positions[0…rowCount-1]} to the rows in memory, or the first {@code kept}
-   * rows if {@code positions} is null.
+   * Adds the rows {@code positions[0…rowCount-1]} to the rows in memory, or the first {@code
+   * rowCount} rows if {@code positions} is null.
    */
   private void append(
       RowStore store,
       DecodedColumn[] columns,
       DecodedColumn[] keys,
       int @Nullable [] positions,
-      int kept) {
-    int[] taken = positions;
-    int added = kept;
+      int rowCount) {
+    int[] positionsToAdd = positions;
+    int added = rowCount;
     GroupTable keysSeen = distinctKeys;
     if (keysSeen != null) {
-      taken = new int[kept];
-      DecodedColumn[] present = positions == null ? keys : select(keys, positions, kept);
-      added = DistinctRows.findFirstOccurrences(keysSeen, present, kept, taken);
+      positionsToAdd = new int[rowCount];
+      DecodedColumn[] selectedKeys = positions == null ? keys : select(keys, positions, rowCount);
+      added = DistinctRows.findFirstOccurrences(keysSeen, selectedKeys, rowCount, positionsToAdd);
       for (int i = 0; i < added && positions != null; i++) {
-        taken[i] = positions[taken[i]];
+        positionsToAdd[i] = positions[positionsToAdd[i]];
       }
     }
-    store.append(columns, taken, added);
+    store.append(columns, positionsToAdd, added);
   }
 
   private static DecodedColumn[] select(DecodedColumn[] columns, int[] positions, int count) {
@@ -167,31 +167,31 @@ public final class JoinBuildOperator extends SpillingOperator {
   private void appendOrBufferForSpill(
       SpilledJoin onDisk,
       RowStore store,
-      PartitionBuffer leaving,
+      PartitionBuffer spillBuffer,
       DecodedColumn[] columns,
       DecodedColumn[] keys,
       boolean @Nullable [] nullKeys,
       int count,
       int @Nullable [] positions,
-      int kept) {
+      int rowCount) {
     int[] numbers = partitionNumbers(keys, nullKeys, count);
-    int[] staying = new int[kept];
-    int[] going = new int[kept];
-    int stay = 0;
-    int go = 0;
-    for (int i = 0; i < kept; i++) {
+    int[] memoryRows = new int[rowCount];
+    int[] diskRows = new int[rowCount];
+    int memoryRowCount = 0;
+    int diskRowCount = 0;
+    for (int i = 0; i < rowCount; i++) {
       int row = positions == null ? i : positions[i];
       if (onDisk.isOnDisk(numbers[row])) {
-        going[go++] = row;
+        diskRows[diskRowCount++] = row;
       } else {
-        staying[stay++] = row;
+        memoryRows[memoryRowCount++] = row;
       }
     }
-    if (stay > 0) {
-      append(store, columns, keys, staying, stay);
+    if (memoryRowCount > 0) {
+      append(store, columns, keys, memoryRows, memoryRowCount);
     }
-    if (go > 0) {
-      leaving.add(columns, going, numbers, go);
+    if (diskRowCount > 0) {
+      spillBuffer.add(columns, diskRows, numbers, diskRowCount);
     }
   }
 
@@ -207,10 +207,10 @@ public final class JoinBuildOperator extends SpillingOperator {
   private long bytes() {
     RowStore store = rows;
     GroupTable keysSeen = distinctKeys;
-    PartitionBuffer leaving = buffer;
+    PartitionBuffer spillBuffer = buffer;
     return (store == null ? 0 : store.bytes())
         + (keysSeen == null ? 0 : keysSeen.bytes())
-        + (leaving == null ? 0 : leaving.bytes());
+        + (spillBuffer == null ? 0 : spillBuffer.bytes());
   }
 
   @Override
@@ -220,9 +220,9 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (context.spill() == null || store == null || isWriting() || done) {
       return 0;
     }
-    PartitionBuffer leaving = buffer;
-    boolean any = store.size() > 0 || (leaving != null && leaving.size() > 0);
-    return any ? bytes() : 0;
+    PartitionBuffer spillBuffer = buffer;
+    boolean hasRows = store.size() > 0 || (spillBuffer != null && spillBuffer.size() > 0);
+    return hasRows ? bytes() : 0;
   }
 
   @Override
@@ -233,29 +233,29 @@ public final class JoinBuildOperator extends SpillingOperator {
       return NOT_BLOCKED;
     }
     SpilledJoin onDisk = spilled;
-    PartitionBuffer leaving = buffer;
-    if (onDisk == null || leaving == null) {
+    PartitionBuffer spillBuffer = buffer;
+    if (onDisk == null || spillBuffer == null) {
       onDisk = new SpilledJoin(context, area, properties);
       spilled = onDisk;
-      leaving = new PartitionBuffer(properties.buildTypes(), context.memory().effectiveLimit());
-      buffer = leaving;
+      spillBuffer = new PartitionBuffer(properties.buildTypes(), context.memory().effectiveLimit());
+      buffer = spillBuffer;
     }
     distinctKeys = null;
     if (store.size() == 0) {
-      return flush(leaving);
+      return flush(spillBuffer);
     }
-    boolean room = memory.trySet(bytes() + store.bytes() / 2 + (1 << 18));
-    int victims = choosePartitionsToSpill(onDisk, room);
-    onDisk.markOnDisk(victims);
+    boolean canCopyRemainingRows = memory.trySet(bytes() + store.bytes() / 2 + (1 << 18));
+    int spillMask = choosePartitionsToSpill(onDisk, canCopyRemainingRows);
+    onDisk.markOnDisk(spillMask);
     SpilledJoin target = onDisk;
-    PartitionBuffer before = leaving;
+    PartitionBuffer bufferedRows = spillBuffer;
     return beginWrite(
         area.submit(
             () -> {
-              before.writeTo(target.build(), matchedFlags());
-              RowStore smaller = new RowStore(properties.buildTypes());
-              spillChosenPartitions(target, store, smaller);
-              rowsKeptInMemory = smaller;
+              bufferedRows.writeTo(target.build(), matchedFlags());
+              RowStore remainingRows = new RowStore(properties.buildTypes());
+              spillChosenPartitions(target, store, remainingRows);
+              rowsKeptInMemory = remainingRows;
             }));
   }
 
@@ -263,15 +263,16 @@ public final class JoinBuildOperator extends SpillingOperator {
    * Returns a bit mask of the partitions to write to disk: half of those in memory, or all if there
    * is no memory to copy the remaining rows.
    */
-  private int choosePartitionsToSpill(SpilledJoin onDisk, boolean room) {
-    int left = room ? onDisk.partitionsInMemory() / 2 : 0;
-    int victims = 0;
+  private int choosePartitionsToSpill(SpilledJoin onDisk, boolean canCopyRemainingRows) {
+    int partitionsToKeep = canCopyRemainingRows ? onDisk.partitionsInMemory() / 2 : 0;
+    int spillMask = 0;
     for (int i = properties.spillPartitionCount() - 1; i >= 0; i--) {
-      if (!onDisk.isOnDisk(i) && onDisk.partitionsInMemory() - Integer.bitCount(victims) > left) {
-        victims |= 1 << i;
+      if (!onDisk.isOnDisk(i)
+          && onDisk.partitionsInMemory() - Integer.bitCount(spillMask) > partitionsToKeep) {
+        spillMask |= 1 << i;
       }
     }
-    return victims;
+    return spillMask;
   }
 
   /**
@@ -286,7 +287,7 @@ public final class JoinBuildOperator extends SpillingOperator {
    * Writes the rows whose partitions are on disk, and copies the other rows. Runs on a spill
    * thread.
    */
-  private void spillChosenPartitions(SpilledJoin target, RowStore store, RowStore smaller) {
+  private void spillChosenPartitions(SpilledJoin target, RowStore store, RowStore remainingRows) {
     int[] numbers = new int[Math.min(store.size(), PartitionFiles.ROWS_PER_WRITE)];
     long[] slice = new long[numbers.length];
     for (int from = 0; from < store.size(); from += numbers.length) {
@@ -300,41 +301,42 @@ public final class JoinBuildOperator extends SpillingOperator {
       }
       JoinPartitioning.assignPartitions(
           slice, nullKeys, count, 0, properties.spillPartitionCount(), numbers);
-      int[] staying = new int[count];
-      int stay = 0;
+      int[] memoryRows = new int[count];
+      int memoryRowCount = 0;
       for (int i = 0; i < count; i++) {
         if (!target.isOnDisk(numbers[i])) {
           numbers[i] = PartitionFiles.NONE;
-          staying[stay++] = from + i;
+          memoryRows[memoryRowCount++] = from + i;
         }
       }
       target.build().write(store, from, numbers, count, matchedFlags());
-      copy(store, staying, stay, smaller);
+      copy(store, memoryRows, memoryRowCount, remainingRows);
     }
   }
 
-  private void copy(RowStore store, int[] staying, int count, RowStore smaller) {
-    Iterator<VectorBatch> blocks = SpillBatches.of(store, staying, 0, count);
+  private void copy(RowStore store, int[] memoryRows, int count, RowStore remainingRows) {
+    Iterator<VectorBatch> blocks = SpillBatches.of(store, memoryRows, 0, count);
     while (blocks.hasNext()) {
       VectorBatch block = blocks.next();
-      smaller.append(DecodedColumn.of(block, allColumns), null, block.size());
+      remainingRows.append(DecodedColumn.of(block, allColumns), null, block.size());
     }
   }
 
-  private CompletableFuture<Void> flush(PartitionBuffer leaving) {
+  private CompletableFuture<Void> flush(PartitionBuffer spillBuffer) {
     SpilledJoin onDisk = Objects.requireNonNull(spilled);
-    return beginWrite(onDisk.area().submit(() -> leaving.writeTo(onDisk.build(), matchedFlags())));
+    return beginWrite(
+        onDisk.area().submit(() -> spillBuffer.writeTo(onDisk.build(), matchedFlags())));
   }
 
   @Override
   protected void onWriteFinished() {
-    PartitionBuffer leaving = buffer;
-    if (leaving != null) {
-      leaving.clear();
+    PartitionBuffer spillBuffer = buffer;
+    if (spillBuffer != null) {
+      spillBuffer.clear();
     }
-    RowStore smaller = rowsKeptInMemory;
-    if (smaller != null) {
-      rows = smaller;
+    RowStore remainingRows = rowsKeptInMemory;
+    if (remainingRows != null) {
+      rows = remainingRows;
       rowsKeptInMemory = null;
     }
     memory.set(bytes());
@@ -351,9 +353,9 @@ public final class JoinBuildOperator extends SpillingOperator {
     if (finished || store == null || parallelBuild != null) {
       return;
     }
-    PartitionBuffer leaving = buffer;
-    if (leaving != null && leaving.size() > 0) {
-      var unused = flush(leaving); // onInputEnded() is called again after the write
+    PartitionBuffer spillBuffer = buffer;
+    if (spillBuffer != null && spillBuffer.size() > 0) {
+      var unused = flush(spillBuffer); // onInputEnded() is called again after the write
       return;
     }
     distinctKeys = null;
@@ -367,14 +369,14 @@ public final class JoinBuildOperator extends SpillingOperator {
 
   private void buildAndPublishTable(RowStore store) {
     CancellationToken cancellation = context.cancellation();
-    boolean large =
+    boolean isLarge =
         properties.buildKeys().length > 0 && store.size() >= ParallelTableBuild.MIN_ROWS;
     JoinTable table =
-        large
+        isLarge
             ? JoinTable.createUnfilled(
                 store, properties, properties.tracksBuildMatches(), cancellation)
             : JoinTable.build(store, properties, properties.tracksBuildMatches(), cancellation);
-    if (large
+    if (isLarge
         && ParallelTableBuild.isProfitable(table, bridge.probeDrivers())
         && !memory.isNearLimit() // rows cannot be spilled during a parallel build
         && memory.tryReserve(ParallelTableBuild.bytes(store.size()))) {
@@ -387,7 +389,7 @@ public final class JoinBuildOperator extends SpillingOperator {
       filters.close(); // a runtime filter without the spilled keys would drop matching rows
     }
     if (parallelBuild == null) {
-      if (large) {
+      if (isLarge) {
         table.fill(cancellation);
       }
       publish(table);

@@ -92,15 +92,15 @@ final class JoinOutput {
    * @param last whether no other table follows for this batch, so that unmatched rows can be
    *     determined
    */
-  void start(ProbeBatch batch, JoinTable over, BuildSummary about, boolean last) {
+  void start(ProbeBatch batch, JoinTable joinTable, BuildSummary summary, boolean last) {
     probe = batch;
-    table = over;
-    buildSummary = about;
+    table = joinTable;
+    buildSummary = summary;
     isLastTable = last;
     if (candidateLimit == 0) {
       candidateLimit =
           properties.emitsPairs()
-              ? context.batchRows(over.rows().bytes(), over.size())
+              ? context.batchRows(joinTable.rows().bytes(), joinTable.size())
               : positions.length;
     }
   }
@@ -124,19 +124,19 @@ final class JoinOutput {
     if (current == null) {
       return null;
     }
-    JoinTable over = Objects.requireNonNull(table);
+    JoinTable joinTable = Objects.requireNonNull(table);
     if (pendingPairs > 0) {
-      return emitPendingPairs(current.batch, over);
+      return emitPendingPairs(current.batch, joinTable);
     }
     while (true) {
       context.cancellation().check();
       int count = current.nextCandidates(positions, buildRows, candidateLimit);
       if (count == 0) {
-        VectorBatch decided = finishProbeBatch(current, over);
+        VectorBatch matchStatusRows = finishProbeBatch(current, joinTable);
         probe = null;
-        return decided;
+        return matchStatusRows;
       }
-      VectorBatch pairs = verifyAndEmitPairs(current, over, count);
+      VectorBatch pairs = verifyAndEmitPairs(current, joinTable, count);
       if (pairs != null) {
         return pairs;
       }
@@ -150,23 +150,23 @@ final class JoinOutput {
     pendingPairs = 0;
   }
 
-  private @Nullable VectorBatch finishProbeBatch(ProbeBatch current, JoinTable over) {
+  private @Nullable VectorBatch finishProbeBatch(ProbeBatch current, JoinTable joinTable) {
     if (current.unknown != null) {
-      markColumn.findUnknown(current, over, buildSummary);
+      markColumn.findUnknown(current, joinTable, buildSummary);
     }
     return isLastTable ? emitByMatchStatus(current) : null;
   }
 
   private @Nullable VectorBatch verifyAndEmitPairs(
-      ProbeBatch current, JoinTable over, int candidates) {
-    int count = verifier.filterMatchingPairs(current, over, positions, buildRows, candidates);
+      ProbeBatch current, JoinTable joinTable, int candidates) {
+    int count = verifier.filterMatchingPairs(current, joinTable, positions, buildRows, candidates);
     if (properties.tracksProbeMatches()) {
       for (int i = 0; i < count; i++) {
         current.matched[positions[i]] = true;
       }
     }
     if (properties.tracksBuildMatches()) {
-      over.markMatched(buildRows, count);
+      joinTable.markMatched(buildRows, count);
     }
     if (!properties.emitsPairs()) {
       return null;
@@ -176,7 +176,7 @@ final class JoinOutput {
       return null;
     }
     pendingPairs = count;
-    return emitPendingPairs(current.batch, over);
+    return emitPendingPairs(current.batch, joinTable);
   }
 
   /**
@@ -195,17 +195,17 @@ final class JoinOutput {
    * Returns as many of the pending pairs as fit into one batch. Their memory is reserved before the
    * batch is created.
    */
-  private VectorBatch emitPendingPairs(VectorBatch batch, JoinTable over) {
+  private VectorBatch emitPendingPairs(VectorBatch batch, JoinTable joinTable) {
     int count = pendingPairs;
-    long rightBytes = over.rows().gatheredBytes(buildRows, count);
+    long rightBytes = joinTable.rows().gatheredBytes(buildRows, count);
     while (count > 1 && rightBytes > 2 * context.memory().batchBytes()) {
       count /= 2;
-      rightBytes = over.rows().gatheredBytes(buildRows, count);
+      rightBytes = joinTable.rows().gatheredBytes(buildRows, count);
     }
     charge(batch.columnCount() * (4L * count + 16) + rightBytes);
     adjustCandidateLimit(count, rightBytes);
     VectorBatch left = Selection.rows(batch, positions, count);
-    VectorBatch pairs = concatenateColumns(left, over.rows().gatherColumns(buildRows, count));
+    VectorBatch pairs = concatenateColumns(left, joinTable.rows().gatherColumns(buildRows, count));
     charge(0); // the driver accounts for the returned batch
     pendingPairs -= count;
     System.arraycopy(positions, count, positions, 0, pendingPairs);
@@ -213,8 +213,8 @@ final class JoinOutput {
     return pairs;
   }
 
-  private void charge(long more) {
-    context.memory().set(operatorBytes + probeBytes + more);
+  private void charge(long additionalBytes) {
+    context.memory().set(operatorBytes + probeBytes + additionalBytes);
   }
 
   private static VectorBatch concatenateColumns(VectorBatch left, Vector[] right) {
@@ -266,8 +266,8 @@ final class JoinOutput {
    * Starts to return the build rows that the join emits according to their match status, such as
    * the unmatched rows of a RIGHT join.
    */
-  void startBuildRows(JoinTable over) {
-    table = over;
+  void startBuildRows(JoinTable joinTable) {
+    table = joinTable;
     nextBuildRow = 0;
   }
 
@@ -276,12 +276,12 @@ final class JoinOutput {
    * the last batch.
    */
   @Nullable VectorBatch nextBuildRows() {
-    JoinTable over = Objects.requireNonNull(table);
-    int limit = context.batchRows(over.rows().bytes(), over.size());
+    JoinTable joinTable = Objects.requireNonNull(table);
+    int limit = context.batchRows(joinTable.rows().bytes(), joinTable.size());
     int count = 0;
     int row = nextBuildRow;
-    for (; row < over.size() && count < limit; row++) {
-      if (over.isMatched(row) == properties.emitsMatchedBuildRows()) {
+    for (; row < joinTable.size() && count < limit; row++) {
+      if (joinTable.isMatched(row) == properties.emitsMatchedBuildRows()) {
         buildRows[count++] = row;
       }
     }
@@ -289,11 +289,12 @@ final class JoinOutput {
       nextBuildRow = row;
       return null;
     }
-    int[] chosen = over.rows().takeRowsThatFit(buildRows, 0, count, context.memory().batchBytes());
+    int[] chosen =
+        joinTable.rows().takeRowsThatFit(buildRows, 0, count, context.memory().batchBytes());
     int rows = chosen.length;
     nextBuildRow = rows < count ? buildRows[rows] : row;
-    charge(over.rows().gatheredBytes(chosen, rows));
-    Vector[] columns = over.rows().gatherColumns(chosen, rows);
+    charge(joinTable.rows().gatheredBytes(chosen, rows));
+    Vector[] columns = joinTable.rows().gatherColumns(chosen, rows);
     VectorBatch result =
         properties.emitsPairs()
             ? concatenateColumns(

@@ -16,11 +16,11 @@ record JoinPartition(SpillFile build, SpillFile probe, int level) implements Aut
   static final int MAX_PARTITIONING_LEVEL = 6;
 
   /** Returns whether the partition cannot produce any result. */
-  boolean producesNoRows(JoinProperties shape) {
-    if (shape.isEmptyWithoutBuildRows() && build.rows() == 0) {
+  boolean producesNoRows(JoinProperties properties) {
+    if (properties.isEmptyWithoutBuildRows() && build.rows() == 0) {
       return true;
     }
-    return probe.rows() == 0 && (!shape.tracksBuildMatches() || build.rows() == 0);
+    return probe.rows() == 0 && (!properties.tracksBuildMatches() || build.rows() == 0);
   }
 
   @Override

@@ -127,9 +127,9 @@ public final class JoinProbeOperator implements Operator {
   public void addInput(VectorBatch batch) {
     VectorBatch loaded = Selection.loaded(batch);
     List<ReplicatedKey> keys = bridge.replicatedKeys();
-    VectorBatch own = keys.isEmpty() ? loaded : separateReplicatedKeys(loaded, keys);
-    if (own != null) {
-      startProbing(own);
+    VectorBatch localRows = keys.isEmpty() ? loaded : separateReplicatedKeys(loaded, keys);
+    if (localRows != null) {
+      startProbing(localRows);
     }
   }
 
@@ -142,13 +142,13 @@ public final class JoinProbeOperator implements Operator {
     int count = batch.size();
     long[] hashes = new long[count];
     ColumnHash.hashRows(DecodedColumn.of(batch, keys.get(0).probeColumns()), count, hashes);
-    boolean[] others = new boolean[count];
+    boolean[] isReplicated = new boolean[count];
     int[] rows = new int[count];
     for (ReplicatedKey key : keys) {
       int found = 0;
       for (int i = 0; i < count; i++) {
         if (hashes[i] == key.hash()) {
-          others[i] = true;
+          isReplicated[i] = true;
           rows[found++] = i;
         }
       }
@@ -158,16 +158,16 @@ public final class JoinProbeOperator implements Operator {
         context.statistics().add(Counter.SPREAD_ROWS, found);
       }
     }
-    int[] own = new int[count];
-    int left = 0;
+    int[] localRows = new int[count];
+    int localRowCount = 0;
     for (int i = 0; i < count; i++) {
-      own[left] = i;
-      left += others[i] ? 0 : 1;
+      localRows[localRowCount] = i;
+      localRowCount += isReplicated[i] ? 0 : 1;
     }
-    if (left == count) {
+    if (localRowCount == count) {
       return batch;
     }
-    return left == 0 ? null : Selection.rows(batch, own, left);
+    return localRowCount == 0 ? null : Selection.rows(batch, localRows, localRowCount);
   }
 
   private void startProbing(VectorBatch batch) {
@@ -177,21 +177,21 @@ public final class JoinProbeOperator implements Operator {
     }
     usingTable = true;
     SpilledJoin onDisk = bridge.spilled();
-    VectorBatch here =
+    VectorBatch inMemoryRows =
         onDisk == null ? batch : spillRowsOfDiskPartitions(takeCopyablePrefix(batch), onDisk);
-    if (here == null) {
+    if (inMemoryRows == null) {
       releaseTable();
     } else {
-      output.reserveForProbeBatch(here.size());
+      output.reserveForProbeBatch(inMemoryRows.size());
       output.start(
-          new ProbeBatch(here, bridge.table(), properties),
+          new ProbeBatch(inMemoryRows, bridge.table(), properties),
           bridge.table(),
           bridge.buildSummary(),
           true);
     }
-    PartitionBuffer leaving = buffer;
-    if (onDisk != null && leaving != null && leaving.isFull()) {
-      flush(onDisk, leaving);
+    PartitionBuffer spillBuffer = buffer;
+    if (onDisk != null && spillBuffer != null && spillBuffer.isFull()) {
+      flush(onDisk, spillBuffer);
     }
   }
 
@@ -200,11 +200,11 @@ public final class JoinProbeOperator implements Operator {
    * #pendingBatch}.
    */
   private VectorBatch takeCopyablePrefix(VectorBatch batch) {
-    int most = CopiedRowSize.maxRowsPerCopy(batch, context.memory());
-    if (most < batch.size()) {
-      pendingBatch = Selection.range(batch, most, batch.size() - most);
+    int maxRows = CopiedRowSize.maxRowsPerCopy(batch, context.memory());
+    if (maxRows < batch.size()) {
+      pendingBatch = Selection.range(batch, maxRows, batch.size() - maxRows);
     }
-    return Selection.range(batch, 0, most);
+    return Selection.range(batch, 0, maxRows);
   }
 
   private void releaseTable() {
@@ -232,37 +232,38 @@ public final class JoinProbeOperator implements Operator {
     // FALSE and NULL. That join has only one partition.
     boolean[] nullKeys =
         properties.spillPartitionCount() > 1 ? properties.findNullKeys(keys, count) : null;
-    int[] staying = new int[count];
-    int[] going = new int[count];
-    int stay = 0;
-    int go = 0;
+    int[] memoryRows = new int[count];
+    int[] diskRows = new int[count];
+    int memoryRowCount = 0;
+    int diskRowCount = 0;
     for (int i = 0; i < count; i++) {
       if (onDisk.isOnDisk(numbers[i]) && (nullKeys == null || !nullKeys[i])) {
-        going[go++] = i;
+        diskRows[diskRowCount++] = i;
       } else {
-        staying[stay++] = i;
+        memoryRows[memoryRowCount++] = i;
       }
     }
-    if (go > 0) {
-      PartitionBuffer leaving = buffer;
-      if (leaving == null) {
-        leaving = new PartitionBuffer(properties.probeTypes(), context.memory().effectiveLimit());
-        buffer = leaving;
+    if (diskRowCount > 0) {
+      PartitionBuffer spillBuffer = buffer;
+      if (spillBuffer == null) {
+        spillBuffer =
+            new PartitionBuffer(properties.probeTypes(), context.memory().effectiveLimit());
+        buffer = spillBuffer;
       }
       DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
-      output.setOperatorBytes(leaving.bytes() + leaving.growthBytes(columns, count));
-      leaving.add(columns, going, numbers, go);
-      output.setOperatorBytes(leaving.bytes());
+      output.setOperatorBytes(spillBuffer.bytes() + spillBuffer.growthBytes(columns, count));
+      spillBuffer.add(columns, diskRows, numbers, diskRowCount);
+      output.setOperatorBytes(spillBuffer.bytes());
     }
-    if (stay == count) {
+    if (memoryRowCount == count) {
       return batch;
     }
-    return stay == 0 ? null : Selection.rows(batch, staying, stay);
+    return memoryRowCount == 0 ? null : Selection.rows(batch, memoryRows, memoryRowCount);
   }
 
-  private void flush(SpilledJoin onDisk, PartitionBuffer leaving) {
+  private void flush(SpilledJoin onDisk, PartitionBuffer spillBuffer) {
     PartitionFiles files = onDisk.probeFiles(context);
-    var unused = pendingWrite.begin(onDisk.area().submit(() -> leaving.writeTo(files, null)));
+    var unused = pendingWrite.begin(onDisk.area().submit(() -> spillBuffer.writeTo(files, null)));
   }
 
   /** Performs the state changes that need no new input and emit no rows. */
@@ -277,9 +278,9 @@ public final class JoinProbeOperator implements Operator {
     if (usingTable && output.isIdle()) {
       releaseTable();
     }
-    PartitionBuffer leaving = buffer;
-    if (pendingWrite.pollEnded() && leaving != null) {
-      leaving.clear();
+    PartitionBuffer spillBuffer = buffer;
+    if (pendingWrite.pollEnded() && spillBuffer != null) {
+      spillBuffer.clear();
       output.setOperatorBytes(0);
     }
     if (phase == ProbePhase.STREAMING && output.isIdle() && !pendingWrite.isActive()) {
@@ -307,9 +308,9 @@ public final class JoinProbeOperator implements Operator {
 
   private void endStreaming() {
     SpilledJoin onDisk = bridge.spilled();
-    PartitionBuffer leaving = buffer;
-    if (onDisk != null && leaving != null && leaving.size() > 0) {
-      flush(onDisk, leaving);
+    PartitionBuffer spillBuffer = buffer;
+    if (onDisk != null && spillBuffer != null && spillBuffer.size() > 0) {
+      flush(onDisk, spillBuffer);
       return;
     }
     switch (bridge.onProbeFinished()) {
@@ -428,7 +429,7 @@ public final class JoinProbeOperator implements Operator {
     if (!closed) {
       closed = true;
       boolean unfinished = phase == ProbePhase.STREAMING;
-      boolean inside = usingTable;
+      boolean wasUsingTable = usingTable;
       usingTable = false;
       pendingBatch = null;
       replicatedKeyRows.clear();
@@ -438,7 +439,7 @@ public final class JoinProbeOperator implements Operator {
       if (current != null) {
         current.close();
       }
-      bridge.onProbeClosed(context, inside, unfinished);
+      bridge.onProbeClosed(context, wasUsingTable, unfinished);
     }
   }
 }

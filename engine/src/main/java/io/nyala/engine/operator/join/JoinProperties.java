@@ -103,8 +103,8 @@ public record JoinProperties(
    * unknown.
    */
   int spillPartitionCount() {
-    boolean meetAll = kind == JoinKind.LEFT_MARK && (buildKeys.length > 1 || hasResidual);
-    return buildKeys.length == 0 || meetAll ? 1 : SPILL_PARTITIONS;
+    boolean comparesAllRows = kind == JoinKind.LEFT_MARK && (buildKeys.length > 1 || hasResidual);
+    return buildKeys.length == 0 || comparesAllRows ? 1 : SPILL_PARTITIONS;
   }
 
   /**

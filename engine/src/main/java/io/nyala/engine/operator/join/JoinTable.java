@@ -70,15 +70,18 @@ final class JoinTable {
   private int[] nullKeyRows = {};
 
   private JoinTable(
-      RowStore rows, JoinProperties shape, boolean tracksMatches, CancellationToken cancellation) {
+      RowStore rows,
+      JoinProperties properties,
+      boolean tracksMatches,
+      CancellationToken cancellation) {
     int size = rows.size();
     this.rows = rows;
-    this.keys = shape.buildKeys();
-    this.nullSafe = shape.nullSafe();
+    this.keys = properties.buildKeys();
+    this.nullSafe = properties.nullSafe();
     this.flags = new byte[tracksMatches ? size : 0];
     this.rowBits = Integer.SIZE - Integer.numberOfLeadingZeros(size);
     int bits = Math.min(MAX_CODE_BITS, Long.SIZE - rowBits);
-    this.codes = KeyCodes.of(rows, shape, bits, cancellation);
+    this.codes = KeyCodes.of(rows, properties, bits, cancellation);
     int slotCount = Math.toIntExact(slotCountFor(size));
     boolean dense = codes.isExact() && codes.codeCount() <= Math.min(MAX_HEADS, 2L * slotCount);
     this.heads = dense ? new int[(int) codes.codeCount()] : null;
@@ -92,13 +95,16 @@ final class JoinTable {
    * @param tracksMatches whether {@link #markMatched} will be called
    */
   static JoinTable build(
-      RowStore rows, JoinProperties shape, boolean tracksMatches, CancellationToken cancellation) {
-    JoinTable table = new JoinTable(rows, shape, tracksMatches, cancellation);
-    RangeKeys range = shape.range();
-    if (shape.buildKeys().length > 0) {
+      RowStore rows,
+      JoinProperties properties,
+      boolean tracksMatches,
+      CancellationToken cancellation) {
+    JoinTable table = new JoinTable(rows, properties, tracksMatches, cancellation);
+    RangeKeys range = properties.range();
+    if (properties.buildKeys().length > 0) {
       table.fill(cancellation);
     } else if (range != null) {
-      table.ranges = RangeIndex.of(rows, shape, range, cancellation);
+      table.ranges = RangeIndex.of(rows, properties, range, cancellation);
     }
     return table;
   }
@@ -108,22 +114,25 @@ final class JoinTable {
    * added them.
    */
   static JoinTable createUnfilled(
-      RowStore rows, JoinProperties shape, boolean tracksMatches, CancellationToken cancellation) {
-    return new JoinTable(rows, shape, tracksMatches, cancellation);
+      RowStore rows,
+      JoinProperties properties,
+      boolean tracksMatches,
+      CancellationToken cancellation) {
+    return new JoinTable(rows, properties, tracksMatches, cancellation);
   }
 
   /** Creates a table without rows. */
-  static JoinTable empty(JoinProperties shape) {
-    return build(new RowStore(shape.buildTypes()), shape, true, new CancellationToken());
+  static JoinTable empty(JoinProperties properties) {
+    return build(new RowStore(properties.buildTypes()), properties, true, new CancellationToken());
   }
 
   /**
    * Returns an upper bound for the bytes that {@link #build} takes in addition to the rows. If
    * there are too many rows for an array, the result is larger than any possible amount of memory.
    */
-  static long buildBytes(JoinProperties shape, int rows) {
-    if (shape.buildKeys().length == 0) {
-      return rows + (shape.isRange() ? RangeIndex.bytes(rows) : 0);
+  static long buildBytes(JoinProperties properties, int rows) {
+    if (properties.buildKeys().length == 0) {
+      return rows + (properties.isRange() ? RangeIndex.bytes(rows) : 0);
     }
     long slots = slotCountFor(rows);
     return slots > MAX_HEADS
@@ -152,38 +161,38 @@ final class JoinTable {
 
   /** Adds all rows. */
   void fill(CancellationToken cancellation) {
-    long[] step = new long[Math.min(rows.size(), ROWS_PER_STEP)];
+    long[] stepCodes = new long[Math.min(rows.size(), ROWS_PER_STEP)];
     List<int[]> nullRows = new ArrayList<>();
     for (int from = 0; from < rows.size(); from += ROWS_PER_STEP) {
       cancellation.check();
       int count = Math.min(ROWS_PER_STEP, rows.size() - from);
-      int[] without = computeCodes(from, count, step);
-      if (without.length > 0) {
-        nullRows.add(without);
+      int[] rowsWithNullKeys = computeCodes(from, count, stepCodes);
+      if (rowsWithNullKeys.length > 0) {
+        nullRows.add(rowsWithNullKeys);
       }
       if (heads == null) {
-        insertIntoSlots(from, step, count);
+        insertIntoSlots(from, stepCodes, count);
       } else {
-        insertIntoHeads(heads, from, step, count);
+        insertIntoHeads(heads, from, stepCodes, count);
       }
     }
     finish(new long[0], nullRows);
   }
 
-  private void insertIntoHeads(int[] byCode, int from, long[] step, int count) {
+  private void insertIntoHeads(int[] byCode, int from, long[] stepCodes, int count) {
     for (int i = 0; i < count; i++) {
-      if (step[i] != KeyCodes.NONE) {
-        int code = (int) step[i];
+      if (stepCodes[i] != KeyCodes.NONE) {
+        int code = (int) stepCodes[i];
         link(from + i, byCode[code]);
         byCode[code] = from + i + 1;
       }
     }
   }
 
-  private void insertIntoSlots(int from, long[] step, int count) {
+  private void insertIntoSlots(int from, long[] stepCodes, int count) {
     for (int i = 0; i < count; i++) {
-      if (step[i] != KeyCodes.NONE) {
-        insertIntoSlot(step[i] << rowBits | (from + i + 1));
+      if (stepCodes[i] != KeyCodes.NONE) {
+        insertIntoSlot(stepCodes[i] << rowBits | (from + i + 1));
       }
     }
   }
@@ -222,15 +231,15 @@ final class JoinTable {
     if (!nulls) {
       return NO_ROWS;
     }
-    int[] without = new int[count];
+    int[] rowsWithNullKeys = new int[count];
     int size = 0;
     for (int i = 0; i < count; i++) {
       if (hasNullKey(rows, from + i, keys, nullSafe)) {
         found[i] = KeyCodes.NONE;
-        without[size++] = from + i;
+        rowsWithNullKeys[size++] = from + i;
       }
     }
-    return Arrays.copyOf(without, size);
+    return Arrays.copyOf(rowsWithNullKeys, size);
   }
 
   /** Returns whether the table is an array with one element per code. */
@@ -291,9 +300,10 @@ final class JoinTable {
    * added before. Only one thread at a time may add rows to the same part.
    *
    * @param end index of the first slot after the part
-   * @param left receives entries for which the part has no free slot; pass them to {@link #finish}
+   * @param overflowEntries receives entries for which the part has no free slot; pass them to
+   *     {@link #finish}
    */
-  void add(long[] sorted, int from, int to, int end, LongConsumer left) {
+  void add(long[] sorted, int from, int to, int end, LongConsumer overflowEntries) {
     int[] byCode = heads;
     for (int i = from; i < to; i++) {
       long entry = sorted[i];
@@ -312,7 +322,7 @@ final class JoinTable {
         link((int) (entry & rowMask) - 1, (int) (slots[slot] & rowMask));
         slots[slot] = entry;
       } else {
-        left.accept(entry);
+        overflowEntries.accept(entry);
       }
     }
   }
@@ -320,12 +330,12 @@ final class JoinTable {
   /**
    * Completes the table after all rows have been added.
    *
-   * @param left entries that found no free slot in their part, with the entries of each part in
-   *     order
+   * @param overflowEntries entries that found no free slot in their part, with the entries of each
+   *     part in order
    * @param nullRows rows with NULL in a key that is compared by {@code =}, in order
    */
-  void finish(long[] left, List<int[]> nullRows) {
-    for (long entry : left) {
+  void finish(long[] overflowEntries, List<int[]> nullRows) {
+    for (long entry : overflowEntries) {
       insertIntoSlot(entry);
     }
     nextRows = hasDuplicateCodes ? nextRows : null;
@@ -335,10 +345,10 @@ final class JoinTable {
   /**
    * Links a row to the previous row with the same code.
    *
-   * @param before the previous row with the same code plus 1, or 0 if there is none
+   * @param previousRow the previous row with the same code plus 1, or 0 if there is none
    */
-  private void link(int row, int before) {
-    if (before != 0) {
+  private void link(int row, int previousRow) {
+    if (previousRow != 0) {
       IntPages all = nextRows;
       if (all == null) {
         all = allocateNextRows();
@@ -347,7 +357,7 @@ final class JoinTable {
       if (!hasDuplicateCodes) {
         hasDuplicateCodes = true; // several threads may set it; all write the same value
       }
-      all.set(row, before);
+      all.set(row, previousRow);
     }
   }
 
@@ -375,11 +385,11 @@ final class JoinTable {
   }
 
   /** Looks up each code, and writes the head row of its list, or -1 if no row has the code. */
-  void findFirstRows(long[] sought, int count, int[] found) {
+  void findFirstRows(long[] probeCodes, int count, int[] found) {
     int[] byCode = heads;
     if (byCode != null) {
       for (int i = 0; i < count; i++) {
-        found[i] = sought[i] < 0 ? NO_ROW : byCode[(int) sought[i]] - 1;
+        found[i] = probeCodes[i] < 0 ? NO_ROW : byCode[(int) probeCodes[i]] - 1;
       }
       return;
     }
@@ -387,7 +397,7 @@ final class JoinTable {
     int shift = Long.numberOfLeadingZeros(mask);
     long rowMask = (1L << rowBits) - 1;
     for (int i = 0; i < count; i++) {
-      long code = sought[i];
+      long code = probeCodes[i];
       long entry = 0;
       if (code >= 0) {
         int slot = (int) ((code * MULTIPLIER) >>> shift);

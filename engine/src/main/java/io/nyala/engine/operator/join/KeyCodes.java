@@ -63,13 +63,14 @@ final class KeyCodes {
    * @param bits largest number of bits of a code; at most 62
    */
   static KeyCodes of(
-      RowStore rows, JoinProperties shape, int bits, CancellationToken cancellation) {
-    int[] keys = shape.buildKeys();
+      RowStore rows, JoinProperties properties, int bits, CancellationToken cancellation) {
+    int[] keys = properties.buildKeys();
     KeyRange[] spans = new KeyRange[keys.length];
     long size = 1;
     for (int i = 0; i < keys.length; i++) {
       KeyRange span =
-          shape.buildTypes().get(keys[i]).physical() == PhysicalKind.LONG && !shape.nullSafe()[i]
+          properties.buildTypes().get(keys[i]).physical() == PhysicalKind.LONG
+                  && !properties.nullSafe()[i]
               ? rangeOf(rows.column(keys[i]), size, cancellation)
               : null;
       if (span == null || Math.multiplyHigh(size, span.range() + 1) != 0) {
@@ -94,8 +95,8 @@ final class KeyCodes {
    */
   private static @Nullable KeyRange rangeOf(
       ColumnStore column, long stride, CancellationToken cancellation) {
-    long least = Long.MAX_VALUE;
-    long most = Long.MIN_VALUE;
+    long minValue = Long.MAX_VALUE;
+    long maxValue = Long.MIN_VALUE;
     long[] values = new long[Math.min(column.size(), ROWS_PER_STEP)];
     boolean nulls = column.hasNulls();
     for (int from = 0; from < column.size(); from += ROWS_PER_STEP) {
@@ -105,16 +106,16 @@ final class KeyCodes {
       column.computeSortPrefixes(from, count, values);
       for (int i = 0; i < count; i++) {
         if (!nulls || !column.isNull(from + i)) {
-          least = Math.min(least, values[i]);
-          most = Math.max(most, values[i]);
+          minValue = Math.min(minValue, values[i]);
+          maxValue = Math.max(maxValue, values[i]);
         }
       }
     }
-    if (least > most) {
+    if (minValue > maxValue) {
       return new KeyRange(0, -1, stride); // an empty range: every probe value is outside of it
     }
-    long range = most - least;
-    return range < 0 || range == Long.MAX_VALUE ? null : new KeyRange(least, range, stride);
+    long range = maxValue - minValue;
+    return range < 0 || range == Long.MAX_VALUE ? null : new KeyRange(minValue, range, stride);
   }
 
   /** Returns whether equal codes mean equal keys. */
@@ -130,14 +131,14 @@ final class KeyCodes {
   /** Computes the codes of probe rows. */
   void computeProbeCodes(
       DecodedColumn[] keys, boolean @Nullable [] nullKeys, int count, long[] codes) {
-    KeyRange[] places = keyRanges;
-    if (places == null) {
+    KeyRange[] ranges = keyRanges;
+    if (ranges == null) {
       ColumnHash.hashRows(keys, count, codes);
       truncateHashes(count, codes);
     } else {
       Arrays.fill(codes, 0, count, 0);
       for (int i = 0; i < keys.length; i++) {
-        places[i].add(((LongVector) keys[i].base()).values(), keys[i].ids(), count, codes);
+        ranges[i].add(((LongVector) keys[i].base()).values(), keys[i].ids(), count, codes);
       }
     }
     for (int i = 0; nullKeys != null && i < count; i++) {
@@ -150,17 +151,17 @@ final class KeyCodes {
    * are arbitrary.
    */
   void computeBuildCodes(RowStore rows, int from, int count, long[] codes) {
-    KeyRange[] places = keyRanges;
-    if (places == null) {
+    KeyRange[] ranges = keyRanges;
+    if (ranges == null) {
       rows.hash(buildKeys, from, count, codes);
       truncateHashes(count, codes);
       return;
     }
     long[] values = new long[count];
     Arrays.fill(codes, 0, count, 0);
-    for (int i = 0; i < places.length; i++) {
+    for (int i = 0; i < ranges.length; i++) {
       rows.column(buildKeys[i]).computeSortPrefixes(from, count, values);
-      places[i].add(values, null, count, codes);
+      ranges[i].add(values, null, count, codes);
     }
   }
 

@@ -37,19 +37,19 @@ final class MarkColumn {
   /**
    * Flags the unmatched probe rows whose comparison with some row of the table is unknown (NULL).
    *
-   * @param facts summary of all build rows, of which the table may contain only a part
+   * @param buildSummary summary of all build rows, of which the table may contain only a part
    */
-  void findUnknown(ProbeBatch probe, JoinTable table, BuildSummary facts) {
+  void findUnknown(ProbeBatch probe, JoinTable table, BuildSummary buildSummary) {
     boolean[] unknown = Objects.requireNonNull(probe.unknown);
-    boolean single = properties.probeKeys().length == 1 && !properties.hasResidual();
+    boolean hasSingleKeyOnly = properties.probeKeys().length == 1 && !properties.hasResidual();
     int[] nullRows = table.nullKeyRows();
     for (int row = 0; row < probe.batch.size(); row++) {
       if (probe.matched[row] || unknown[row]) {
         continue;
       }
       boolean nullKey = probe.hasNullKey(row);
-      if (single) {
-        unknown[row] = nullKey ? !facts.isEmpty() : facts.hasNullKeys();
+      if (hasSingleKeyOnly) {
+        unknown[row] = nullKey ? !buildSummary.isEmpty() : buildSummary.hasNullKeys();
         continue;
       }
       int candidates = nullKey ? table.size() : nullRows.length;
@@ -61,7 +61,7 @@ final class MarkColumn {
 
   private void comparePairs(
       ProbeBatch probe, JoinTable table, int row, int candidates, boolean[] unknown) {
-    boolean all = probe.hasNullKey(row);
+    boolean comparesAllRows = probe.hasNullKey(row);
     int chunk = context.batchRows();
     int[] positions = new int[chunk];
     int[] buildRows = new int[chunk];
@@ -70,7 +70,7 @@ final class MarkColumn {
       int count = Math.min(chunk, candidates - from);
       for (int i = 0; i < count; i++) {
         positions[i] = row;
-        buildRows[i] = all ? from + i : table.nullKeyRows()[from + i];
+        buildRows[i] = comparesAllRows ? from + i : table.nullKeyRows()[from + i];
       }
       verifier.markPossibleMatches(probe, table, positions, buildRows, count, unknown);
     }

@@ -35,7 +35,7 @@ final class PairVerifier {
   int filterMatchingPairs(
       ProbeBatch probe, JoinTable table, int[] positions, int[] buildRows, int count) {
     boolean[] unknown = probe.unknown;
-    int equal =
+    int equalKeyCount =
         table.codes().isExact()
             ? count
             : retainMatches(
@@ -44,20 +44,21 @@ final class PairVerifier {
                 buildRows,
                 count);
     ColumnEvaluator condition = residual;
-    if (condition == null || equal == 0) {
-      return equal;
+    if (condition == null || equalKeyCount == 0) {
+      return equalKeyCount;
     }
-    DecodedColumn result = evaluate(condition, probe.batch, table, positions, buildRows, equal);
+    DecodedColumn result =
+        evaluate(condition, probe.batch, table, positions, buildRows, equalKeyCount);
     long[] values = ((LongVector) result.base()).values();
-    boolean[] matches = new boolean[equal];
-    for (int i = 0; i < equal; i++) {
+    boolean[] matches = new boolean[equalKeyCount];
+    for (int i = 0; i < equalKeyCount; i++) {
       boolean isNull = result.isNull(i);
       matches[i] = !isNull && values[result.basePosition(i)] != 0;
       if (isNull && unknown != null) {
         unknown[positions[i]] = true;
       }
     }
-    return retainMatches(matches, positions, buildRows, equal);
+    return retainMatches(matches, positions, buildRows, equalKeyCount);
   }
 
   /**
@@ -71,25 +72,26 @@ final class PairVerifier {
       int[] buildRows,
       int count,
       boolean[] unknown) {
-    int open =
+    int possibleMatchCount =
         retainMatches(
             compareKeys(probe, table, positions, buildRows, count, true),
             positions,
             buildRows,
             count);
-    if (open == 0) {
+    if (possibleMatchCount == 0) {
       return;
     }
     ColumnEvaluator condition = residual;
     if (condition == null) {
-      for (int i = 0; i < open; i++) {
+      for (int i = 0; i < possibleMatchCount; i++) {
         unknown[positions[i]] = true;
       }
       return;
     }
-    DecodedColumn result = evaluate(condition, probe.batch, table, positions, buildRows, open);
+    DecodedColumn result =
+        evaluate(condition, probe.batch, table, positions, buildRows, possibleMatchCount);
     long[] values = ((LongVector) result.base()).values();
-    for (int i = 0; i < open; i++) {
+    for (int i = 0; i < possibleMatchCount; i++) {
       unknown[positions[i]] |= result.isNull(i) || values[result.basePosition(i)] != 0;
     }
   }

@@ -124,31 +124,38 @@ final class ParallelTableBuild {
 
   private int[] computeSortedEntries(int first, int end) {
     long[] codes = new long[ROWS_PER_BLOCK];
-    List<int[]> without = new ArrayList<>();
+    List<int[]> nullKeyRows = new ArrayList<>();
     for (int from = first; from < end; from += ROWS_PER_BLOCK) {
       cancellation.check();
       int count = Math.min(ROWS_PER_BLOCK, end - from);
-      without.add(table.computeCodes(from, count, codes));
-      int[] own = new int[parts + 1];
+      nullKeyRows.add(table.computeCodes(from, count, codes));
+      int[] partEnds = new int[parts + 1];
       table.sortByPart(
-          from, codes, count, partShift, own, sortedEntries.page(from), LongPages.offset(from));
-      partEndsByBlock[from / ROWS_PER_BLOCK] = own;
+          from,
+          codes,
+          count,
+          partShift,
+          partEnds,
+          sortedEntries.page(from),
+          LongPages.offset(from));
+      partEndsByBlock[from / ROWS_PER_BLOCK] = partEnds;
     }
-    return without.stream().flatMapToInt(Arrays::stream).toArray();
+    return nullKeyRows.stream().flatMapToInt(Arrays::stream).toArray();
   }
 
   /** Fills one part of the hash table. Returns the entries that found no free slot. */
   private long[] fillPart(int part) {
-    LongStream.Builder without = LongStream.builder();
+    LongStream.Builder overflowEntries = LongStream.builder();
     int end = Math.min(table.capacity(), (part + 1) << partShift);
     for (int from = 0; from < rows; from += ROWS_PER_BLOCK) {
-      int[] own = partEndsByBlock[from / ROWS_PER_BLOCK];
+      int[] partEnds = partEndsByBlock[from / ROWS_PER_BLOCK];
       int offset = LongPages.offset(from);
-      int begin = part == 0 ? 0 : own[part - 1];
-      table.add(sortedEntries.page(from), offset + begin, offset + own[part], end, without);
+      int begin = part == 0 ? 0 : partEnds[part - 1];
+      table.add(
+          sortedEntries.page(from), offset + begin, offset + partEnds[part], end, overflowEntries);
     }
     cancellation.check();
-    return without.build().toArray();
+    return overflowEntries.build().toArray();
   }
 
   private synchronized boolean hasAvailableStep() {

@@ -211,8 +211,8 @@ final class PartitionJoin {
     if (store.size() == 0) {
       output.setOperatorBytes(fixedBytes() + needed);
     } else {
-      boolean small = needed <= context.memory().workingBytes();
-      if ((!small && context.memory().isNearLimit())
+      boolean fitsWorkingMemory = needed <= context.memory().workingBytes();
+      if ((!fitsWorkingMemory && context.memory().isNearLimit())
           || !output.trySetOperatorBytes(fixedBytes() + needed)) {
         return false;
       }
@@ -357,11 +357,11 @@ final class PartitionJoin {
         fixedBytes() + 2 * PartitionBuffer.fullBytes(context.memory().effectiveLimit()));
     PartitionFiles build = createPartitionFiles();
     PartitionFiles probe = createPartitionFiles();
-    List<JoinPartition> made = new ArrayList<>();
+    List<JoinPartition> childPartitions = new ArrayList<>();
     for (int i = 0; i < build.count(); i++) {
-      made.add(new JoinPartition(build.file(i), probe.file(i), partition.level() + 1));
+      childPartitions.add(new JoinPartition(build.file(i), probe.file(i), partition.level() + 1));
     }
-    children = made;
+    children = childPartitions;
     step = Step.REPARTITIONING;
     var unused =
         pendingWrite.begin(
@@ -440,8 +440,9 @@ final class PartitionJoin {
     boolean partitioned = step == Step.DONE && !children.isEmpty();
     List<JoinPartition> next = new ArrayList<>();
     for (JoinPartition child : children) {
-      boolean stuck = child.build().rows() > MAX_USEFUL_PARTITION_SHARE * partition.build().rows();
-      int level = stuck ? JoinPartition.MAX_PARTITIONING_LEVEL : child.level();
+      boolean isSkewed =
+          child.build().rows() > MAX_USEFUL_PARTITION_SHARE * partition.build().rows();
+      int level = isSkewed ? JoinPartition.MAX_PARTITIONING_LEVEL : child.level();
       if (partitioned) {
         next.add(new JoinPartition(child.build(), child.probe(), level));
       } else {

@@ -46,18 +46,18 @@ final class ProbeBatch {
    */
   private boolean allMatched;
 
-  ProbeBatch(VectorBatch batch, JoinTable table, JoinProperties shape) {
+  ProbeBatch(VectorBatch batch, JoinTable table, JoinProperties properties) {
     this.batch = batch;
     this.table = table;
-    this.stopsAtFirstMatch = shape.needsOneMatchPerProbeRow();
-    this.skipsMatchedBuildRows = shape.needsOneMatchPerBuildRow();
-    this.keys = DecodedColumn.of(batch, shape.probeKeys());
-    this.matched = new boolean[shape.tracksProbeMatches() ? batch.size() : 0];
-    this.unknown = shape.kind() == JoinKind.LEFT_MARK ? new boolean[batch.size()] : null;
-    this.nullKeys = shape.findNullKeys(keys, batch.size());
+    this.stopsAtFirstMatch = properties.needsOneMatchPerProbeRow();
+    this.skipsMatchedBuildRows = properties.needsOneMatchPerBuildRow();
+    this.keys = DecodedColumn.of(batch, properties.probeKeys());
+    this.matched = new boolean[properties.tracksProbeMatches() ? batch.size() : 0];
+    this.unknown = properties.kind() == JoinKind.LEFT_MARK ? new boolean[batch.size()] : null;
+    this.nullKeys = properties.findNullKeys(keys, batch.size());
     this.ranges = table.ranges();
     this.rangeCandidates = ranges == null ? null : ranges.candidates(batch);
-    this.firstCandidateSuffices = stopsAtFirstMatch && !shape.needsPairVerification();
+    this.firstCandidateSuffices = stopsAtFirstMatch && !properties.needsPairVerification();
     this.firstCandidates = new int[keys.length == 0 ? 0 : batch.size()];
     if (keys.length > 0) {
       long[] codes = new long[batch.size()];
@@ -98,10 +98,10 @@ final class ProbeBatch {
     for (; at < batch.size() && count < limit; at++) {
       positions[count] = at;
       buildRows[count] = firstCandidates[at];
-      boolean open =
+      boolean isCandidate =
           firstCandidates[at] >= 0
               && !(skipsMatchedBuildRows && table.isMatched(firstCandidates[at]));
-      count += open ? 1 : 0;
+      count += isCandidate ? 1 : 0;
     }
     row = at;
     return count;
@@ -167,7 +167,7 @@ final class ProbeBatch {
     int count = 0;
     while (row < batch.size() && count < limit) {
       if (candidate == BEFORE_FIRST_CANDIDATE) {
-        candidate = candidates.firstPlace(row);
+        candidate = candidates.firstCandidateIndex(row);
       }
       if (candidate < 0 || (stopsAtFirstMatch && matched[row])) {
         row++;
@@ -175,7 +175,7 @@ final class ProbeBatch {
       } else {
         positions[count] = row;
         buildRows[count++] = index.rowAt(candidate);
-        candidate = firstCandidateSuffices ? NONE : candidates.nextPlace(row, candidate);
+        candidate = firstCandidateSuffices ? NONE : candidates.nextCandidateIndex(row, candidate);
       }
     }
     return count;

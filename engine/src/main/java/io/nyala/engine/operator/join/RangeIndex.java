@@ -65,7 +65,7 @@ final class RangeIndex {
   }
 
   static RangeIndex of(
-      RowStore store, JoinProperties shape, RangeKeys keys, CancellationToken cancellation) {
+      RowStore store, JoinProperties properties, RangeKeys keys, CancellationToken cancellation) {
     ColumnStore first = store.column(keys.limits().get(0).buildColumn());
     ColumnStore second =
         keys.secondLimits().isEmpty()
@@ -83,24 +83,24 @@ final class RangeIndex {
     long[][] maxima = {};
     if (second != null) {
       long[] values = computePrefixes(second, rows, cancellation);
-      boolean least = keys.secondLimits().get(0).isLowerLimit();
-      for (int i = 0; i < size && !least; i++) {
+      boolean isLowerLimit = keys.secondLimits().get(0).isLowerLimit();
+      for (int i = 0; i < size && !isLowerLimit; i++) {
         values[i] = ~values[i]; // inverting the values turns an upper limit into a lower one
       }
       maxima = computeMaxima(values);
     }
     return new RangeIndex(
         keys,
-        isExact(shape, keys.limits()),
-        isExact(shape, keys.secondLimits()),
+        isExact(properties, keys.limits()),
+        isExact(properties, keys.secondLimits()),
         numbers,
         rows,
         maxima);
   }
 
-  private static boolean isExact(JoinProperties shape, List<Limit> limits) {
+  private static boolean isExact(JoinProperties properties, List<Limit> limits) {
     return !limits.isEmpty()
-        && shape.buildTypes().get(limits.get(0).buildColumn()).physical() == PhysicalKind.LONG;
+        && properties.buildTypes().get(limits.get(0).buildColumn()).physical() == PhysicalKind.LONG;
   }
 
   private static long[] computePrefixes(
@@ -151,27 +151,27 @@ final class RangeIndex {
       secondColumnMinimums = new long[count];
       Arrays.fill(end, sortedPrefixes.length);
       Arrays.fill(secondColumnMinimums, Long.MIN_VALUE);
-      long[] sought = new long[count];
+      long[] probePrefixes = new long[count];
       for (Limit limit : keys.limits()) {
         DecodedColumn column = DecodedColumn.of(batch.column(limit.probeColumn()));
-        ColumnStore.computeSortPrefixes(column, count, sought);
+        ColumnStore.computeSortPrefixes(column, count, probePrefixes);
         boolean strict = limit.strict() && firstPrefixesAreExact;
         for (int i = 0; i < count; i++) {
           if (column.isNull(i)) {
             end[i] = 0;
           } else if (limit.isLowerLimit()) {
-            from[i] = Math.max(from[i], binarySearch(sought[i], strict));
+            from[i] = Math.max(from[i], binarySearch(probePrefixes[i], strict));
           } else {
-            end[i] = Math.min(end[i], binarySearch(sought[i], !strict));
+            end[i] = Math.min(end[i], binarySearch(probePrefixes[i], !strict));
           }
         }
       }
       for (Limit limit : keys.secondLimits()) {
         DecodedColumn column = DecodedColumn.of(batch.column(limit.probeColumn()));
-        ColumnStore.computeSortPrefixes(column, count, sought);
+        ColumnStore.computeSortPrefixes(column, count, probePrefixes);
         boolean strict = limit.strict() && secondPrefixesAreExact;
         for (int i = 0; i < count; i++) {
-          long value = limit.isLowerLimit() ? sought[i] : ~sought[i];
+          long value = limit.isLowerLimit() ? probePrefixes[i] : ~probePrefixes[i];
           if (column.isNull(i) || (strict && value == Long.MAX_VALUE)) {
             end[i] = 0;
           } else {
@@ -182,52 +182,53 @@ final class RangeIndex {
     }
 
     /** Returns the index of the first candidate for a probe row, or -1 if there is none. */
-    int firstPlace(int position) {
-      return findPlaceFrom(position, from[position]);
+    int firstCandidateIndex(int position) {
+      return findIndexFrom(position, from[position]);
     }
 
     /**
      * Returns the index of the next candidate for the probe row, or -1 after the last candidate.
      */
-    int nextPlace(int position, int place) {
-      return findPlaceFrom(position, place + 1);
+    int nextCandidateIndex(int position, int index) {
+      return findIndexFrom(position, index + 1);
     }
 
-    private int findPlaceFrom(int position, int first) {
+    private int findIndexFrom(int position, int first) {
       int last = end[position];
       if (maxima.length == 0) {
         return first < last ? first : NONE;
       }
       long value = secondColumnMinimums[position];
-      int place = first;
-      while (place < last) {
+      int index = first;
+      while (index < last) {
         // Find the largest aligned group of rows that starts at this index and contains no
         // candidate, and skip it.
         int level = 0;
         while (level < maxima.length
-            && (place & ((1 << FANOUT_SHIFT * level) - 1)) == 0
-            && maxima[level][place >> FANOUT_SHIFT * level] < value) {
+            && (index & ((1 << FANOUT_SHIFT * level) - 1)) == 0
+            && maxima[level][index >> FANOUT_SHIFT * level] < value) {
           level++;
         }
         if (level == 0) {
-          return place;
+          return index;
         }
-        place += 1 << FANOUT_SHIFT * (level - 1);
+        index += 1 << FANOUT_SHIFT * (level - 1);
       }
       return NONE;
     }
   }
 
   /**
-   * Returns the first index whose prefix is at least {@code sought} or, if {@code above} is true,
-   * strictly larger.
+   * Returns the first index whose prefix is at least {@code probePrefix} or, if {@code above} is
+   * true, strictly larger.
    */
-  private int binarySearch(long sought, boolean above) {
+  private int binarySearch(long probePrefix, boolean above) {
     int low = 0;
     int high = sortedPrefixes.length;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (sortedPrefixes[middle] < sought || (above && sortedPrefixes[middle] == sought)) {
+      if (sortedPrefixes[middle] < probePrefix
+          || (above && sortedPrefixes[middle] == probePrefix)) {
         low = middle + 1;
       } else {
         high = middle;
@@ -241,7 +242,7 @@ final class RangeIndex {
   }
 
   /** Returns the number of the build row at an index of the sorted order. */
-  int rowAt(int place) {
-    return rows[place];
+  int rowAt(int index) {
+    return rows[index];
   }
 }

@@ -94,7 +94,7 @@ public final class ReplicatedBuildRows {
           ? encodeRowsWithHash(
               bridge.table().rows(), keyColumns(keys, properties.buildKeys()), hash)
           : Optional.empty();
-    } catch (NyalaException ended) {
+    } catch (NyalaException taskEnded) {
       return Optional.empty(); // the task and its memory account were closed
     } finally {
       bridge.releaseTable();
@@ -129,8 +129,8 @@ public final class ReplicatedBuildRows {
     }
   }
 
-  private static int[] keyColumns(List<Integer> keys, int[] ofKeys) {
-    return keys.stream().mapToInt(key -> ofKeys[key]).toArray();
+  private static int[] keyColumns(List<Integer> keys, int[] columnByKey) {
+    return keys.stream().mapToInt(key -> columnByKey[key]).toArray();
   }
 
   /**
@@ -156,7 +156,7 @@ public final class ReplicatedBuildRows {
       }
       memory.release(bytes);
       return false;
-    } catch (NyalaException ended) {
+    } catch (NyalaException taskEnded) {
       return false;
     }
   }

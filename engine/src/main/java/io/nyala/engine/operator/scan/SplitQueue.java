@@ -76,20 +76,20 @@ public final class SplitQueue {
 
   /** Unregisters a driver. After the last one the remaining splits are dropped. */
   void unregisterReader() {
-    List<Borrower> toEnd = List.of();
+    List<Borrower> borrowersToRefuse = List.of();
     synchronized (this) {
       if (--readerCount == 0) {
         pendingSplits.clear();
-        toEnd = takeBorrowers();
+        borrowersToRefuse = takeBorrowers();
       }
     }
-    answerWithoutSplit(toEnd);
+    answerWithoutSplit(borrowersToRefuse);
   }
 
   private List<Borrower> takeBorrowers() {
-    List<Borrower> taken = List.copyOf(borrowers);
+    List<Borrower> waitingBorrowers = List.copyOf(borrowers);
     borrowers.clear();
-    return taken;
+    return waitingBorrowers;
   }
 
   private static void answerWithoutSplit(List<Borrower> borrowers) {
@@ -104,23 +104,23 @@ public final class SplitQueue {
    */
   @Nullable AssignedSplit next() {
     AssignedSplit next;
-    List<Lender> toAsk = new ArrayList<>();
-    List<Borrower> toEnd = List.of();
+    List<Lender> lendersToAsk = new ArrayList<>();
+    List<Borrower> borrowersToRefuse = List.of();
     synchronized (this) {
       if (failure != null) {
         throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);
       }
       next = pendingSplits.poll();
       while (next == null && mayRequestSplit()) {
-        toAsk.add(lenders.remove());
+        lendersToAsk.add(lenders.remove());
         pendingRequests++;
       }
       if (pendingSplits.isEmpty()) {
-        toEnd = takeBorrowers();
+        borrowersToRefuse = takeBorrowers();
       }
     }
-    answerWithoutSplit(toEnd);
-    toAsk.forEach(this::requestSplit);
+    answerWithoutSplit(borrowersToRefuse);
+    lendersToAsk.forEach(this::requestSplit);
     return next;
   }
 
@@ -189,9 +189,9 @@ public final class SplitQueue {
 
   /** Returns a future that is complete when {@link #next} can make progress. */
   synchronized CompletableFuture<Void> changed() {
-    boolean nothingNow =
+    boolean mustWait =
         pendingSplits.isEmpty() && !mayRequestSplit() && pendingRequests > 0 && failure == null;
-    return nothingNow ? changed : Operator.NOT_BLOCKED;
+    return mustWait ? changed : Operator.NOT_BLOCKED;
   }
 
   /**
@@ -225,20 +225,20 @@ public final class SplitQueue {
   }
 
   private void giveSplit(Borrower borrower) {
-    AssignedSplit given;
-    List<Borrower> toEnd = List.of();
+    AssignedSplit lentSplit;
+    List<Borrower> borrowersToRefuse = List.of();
     synchronized (this) {
       if (!borrowers.remove(borrower)) {
         return; // the request has already been answered
       }
-      given = takeNearest(borrower);
+      lentSplit = takeNearest(borrower);
       totalSplits--;
       if (pendingSplits.isEmpty()) {
-        toEnd = takeBorrowers();
+        borrowersToRefuse = takeBorrowers();
       }
     }
-    borrower.answer().complete(Optional.of(given));
-    answerWithoutSplit(toEnd);
+    borrower.answer().complete(Optional.of(lentSplit));
+    answerWithoutSplit(borrowersToRefuse);
   }
 
   /**

@@ -100,21 +100,21 @@ public final class NumberSort {
       int shift) {
     // flips the sign bit in the top byte, so that negative numbers come first
     int sign = shift + Byte.SIZE == Long.SIZE ? 1 << Byte.SIZE - 1 : 0;
-    int[] places = new int[BYTE_MASK + 2];
+    int[] bucketStarts = new int[BYTE_MASK + 2];
     for (int i = from; i < end; i++) {
-      places[((int) (source[i] >>> shift) & BYTE_MASK ^ sign) + 1]++;
+      bucketStarts[((int) (source[i] >>> shift) & BYTE_MASK ^ sign) + 1]++;
     }
-    places[0] = from;
-    for (int i = 1; i < places.length; i++) {
-      places[i] += places[i - 1];
+    bucketStarts[0] = from;
+    for (int i = 1; i < bucketStarts.length; i++) {
+      bucketStarts[i] += bucketStarts[i - 1];
     }
     for (int next = from; next < end; next += CANCELLATION_CHECK_INTERVAL) {
       cancellation.check();
       int stop = Math.min(end - next, CANCELLATION_CHECK_INTERVAL) + next;
       for (int i = next; i < stop; i++) {
-        int place = places[(int) (source[i] >>> shift) & BYTE_MASK ^ sign]++;
-        target[place] = source[i];
-        targetRows[place] = sourceRows[i];
+        int targetIndex = bucketStarts[(int) (source[i] >>> shift) & BYTE_MASK ^ sign]++;
+        target[targetIndex] = source[i];
+        targetRows[targetIndex] = sourceRows[i];
       }
     }
   }
@@ -123,12 +123,12 @@ public final class NumberSort {
    * Sorts a part of the rows by their numbers. Rows with equal numbers are ordered by a comparison.
    * Numbers and rows move together, so that memory is read sequentially.
    */
-  void sort(int from, int end, @Nullable RowComparison ties) {
+  void sort(int from, int end, @Nullable RowComparison tieBreaker) {
     for (int first = from; first < end; first += INITIAL_RUN_LENGTH) {
       if ((first - from & CANCELLATION_CHECK_INTERVAL - 1) == 0) {
         cancellation.check();
       }
-      insertionSort(first, Math.min(end, first + INITIAL_RUN_LENGTH), ties);
+      insertionSort(first, Math.min(end, first + INITIAL_RUN_LENGTH), tieBreaker);
     }
     long[] source = numbers;
     int[] sourceRows = rows;
@@ -138,7 +138,7 @@ public final class NumberSort {
       for (long first = from; first < end; first += 2 * width) {
         int middle = (int) Math.min(end, first + width);
         int last = (int) Math.min(end, first + 2 * width);
-        merge(source, sourceRows, target, targetRows, (int) first, middle, last, ties);
+        merge(source, sourceRows, target, targetRows, (int) first, middle, last, tieBreaker);
       }
       long[] swap = source;
       source = target;
@@ -154,16 +154,18 @@ public final class NumberSort {
   }
 
   private static boolean areInOrder(
-      long left, int leftRow, long right, int rightRow, @Nullable RowComparison ties) {
-    return left != right ? left < right : ties == null || ties.compare(leftRow, rightRow) <= 0;
+      long left, int leftRow, long right, int rightRow, @Nullable RowComparison tieBreaker) {
+    return left != right
+        ? left < right
+        : tieBreaker == null || tieBreaker.compare(leftRow, rightRow) <= 0;
   }
 
-  private void insertionSort(int from, int end, @Nullable RowComparison ties) {
+  private void insertionSort(int from, int end, @Nullable RowComparison tieBreaker) {
     for (int i = from + 1; i < end; i++) {
       long number = numbers[i];
       int row = rows[i];
       int at = i;
-      while (at > from && !areInOrder(numbers[at - 1], rows[at - 1], number, row, ties)) {
+      while (at > from && !areInOrder(numbers[at - 1], rows[at - 1], number, row, tieBreaker)) {
         numbers[at] = numbers[at - 1];
         rows[at] = rows[at - 1];
         at--;
@@ -181,7 +183,7 @@ public final class NumberSort {
       int from,
       int middle,
       int end,
-      @Nullable RowComparison ties) {
+      @Nullable RowComparison tieBreaker) {
     int left = from;
     int right = middle;
     for (int at = from; at < end; at++) {
@@ -192,7 +194,11 @@ public final class NumberSort {
           left < middle
               && (right >= end
                   || areInOrder(
-                      source[left], sourceRows[left], source[right], sourceRows[right], ties));
+                      source[left],
+                      sourceRows[left],
+                      source[right],
+                      sourceRows[right],
+                      tieBreaker));
       int next = takeLeft ? left++ : right++;
       target[at] = source[next];
       targetRows[at] = sourceRows[next];

@@ -88,43 +88,50 @@ final class RowSort {
   private int computeNormalizedKeys(int from, int end, int firstKey) {
     long[] values = numberSort.spareNumbers();
     Arrays.fill(numbers, from, end, 0);
-    int free = KEY_BITS;
+    int freeBits = KEY_BITS;
     int key = firstKey;
-    boolean whole = true;
-    for (; key < order.keys() && free > 0 && whole; key++) {
+    boolean isKeyComplete = true;
+    for (; key < order.keys() && freeBits > 0 && isKeyComplete; key++) {
       cancellation.check();
       ColumnStore column = rows.column(order.column(key));
-      SortNumberPrecision told = column.computeSortNumbers(sortedRows, from, end, values);
-      if (told == SortNumberPrecision.NONE) {
+      SortNumberPrecision precision = column.computeSortNumbers(sortedRows, from, end, values);
+      if (precision == SortNumberPrecision.NONE) {
         return key == firstKey ? -1 : key;
       }
       ValueRange span = ValueRange.of(column, sortedRows, values, from, end);
-      int used = Math.min(free, span.bits());
-      if (used > 0) {
-        appendKeyBits(column, span, key, values, from, end, used);
+      int usedBits = Math.min(freeBits, span.bits());
+      if (usedBits > 0) {
+        appendKeyBits(column, span, key, values, from, end, usedBits);
       }
-      free -= used;
-      whole = told == SortNumberPrecision.EXACT && used == span.bits() && !span.isLossy();
+      freeBits -= usedBits;
+      isKeyComplete =
+          precision == SortNumberPrecision.EXACT && usedBits == span.bits() && !span.isLossy();
     }
-    return whole ? key : key - 1;
+    return isKeyComplete ? key : key - 1;
   }
 
   /** Appends the bits of one key to the numbers. */
   private void appendKeyBits(
-      ColumnStore column, ValueRange span, int key, long[] values, int from, int end, int used) {
+      ColumnStore column,
+      ValueRange span,
+      int key,
+      long[] values,
+      int from,
+      int end,
+      int usedBits) {
     boolean ascending = order.isAscending(key);
     boolean nullsFirst = order.isNullsFirst(key);
-    int dropped = span.bits() - used;
+    int droppedBits = span.bits() - usedBits;
     for (int i = from; i < end; i++) {
-      long place;
+      long code;
       if (span.hasNulls() && column.isNull(sortedRows[i])) {
-        place = nullsFirst ? 0 : span.lastPlace() + 1;
+        code = nullsFirst ? 0 : span.maxCode() + 1;
       } else {
-        place = (values[i] - span.minValue()) >>> span.shift();
-        place = ascending ? place : span.lastPlace() - place;
-        place = span.hasNulls() && nullsFirst ? place + 1 : place;
+        code = (values[i] - span.minValue()) >>> span.shift();
+        code = ascending ? code : span.maxCode() - code;
+        code = span.hasNulls() && nullsFirst ? code + 1 : code;
       }
-      numbers[i] = numbers[i] << used | place >>> dropped;
+      numbers[i] = numbers[i] << usedBits | code >>> droppedBits;
     }
   }
 
@@ -135,44 +142,44 @@ final class RowSort {
    * @param minValue the smallest value, which has code 0
    * @param shift number of low bits that are dropped, normally because all values have them in
    *     common
-   * @param lastPlace the largest code, not counting the code of NULL
+   * @param maxCode the largest code, not counting the code of NULL
    * @param hasNulls whether NULL needs an additional code
    * @param isLossy whether two different values can have the same code
    */
   private record ValueRange(
-      long minValue, int shift, long lastPlace, boolean hasNulls, boolean isLossy) {
+      long minValue, int shift, long maxCode, boolean hasNulls, boolean isLossy) {
     static ValueRange of(ColumnStore column, int[] rows, long[] values, int from, int end) {
       boolean mayHaveNulls = column.hasNulls();
       boolean nulls = false;
-      boolean any = false;
-      long least = Long.MAX_VALUE;
-      long most = Long.MIN_VALUE;
+      boolean hasValues = false;
+      long min = Long.MAX_VALUE;
+      long max = Long.MIN_VALUE;
       long varying = 0;
-      long one = 0;
+      long firstValue = 0;
       for (int i = from; i < end; i++) {
         if (mayHaveNulls && column.isNull(rows[i])) {
           nulls = true;
           continue;
         }
         long value = values[i];
-        one = any ? one : value;
-        any = true;
-        varying |= value ^ one;
-        least = Math.min(least, value);
-        most = Math.max(most, value);
+        firstValue = hasValues ? firstValue : value;
+        hasValues = true;
+        varying |= value ^ firstValue;
+        min = Math.min(min, value);
+        max = Math.max(max, value);
       }
       if (varying == 0) {
-        return new ValueRange(one, 0, 0, nulls && any, false);
+        return new ValueRange(firstValue, 0, 0, nulls && hasValues, false);
       }
       int shift = Long.numberOfTrailingZeros(varying);
-      long range = (most - least) >>> shift;
+      long range = (max - min) >>> shift;
       return range < 0
-          ? new ValueRange(least, 1, range >>> 1, nulls, true)
-          : new ValueRange(least, shift, range, nulls, false);
+          ? new ValueRange(min, 1, range >>> 1, nulls, true)
+          : new ValueRange(min, shift, range, nulls, false);
     }
 
     int bits() {
-      return Long.SIZE - Long.numberOfLeadingZeros(hasNulls ? lastPlace + 1 : lastPlace);
+      return Long.SIZE - Long.numberOfLeadingZeros(hasNulls ? maxCode + 1 : maxCode);
     }
   }
 }

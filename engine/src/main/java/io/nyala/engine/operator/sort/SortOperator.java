@@ -72,13 +72,13 @@ public final class SortOperator extends SpillingOperator {
   @Override
   public long revocableBytes() {
     RowStore store = rows;
-    boolean can =
+    boolean canSpill =
         context.spill() != null
             && merger == null
             && intermediateMerge == null
             && sortedRows == null
             && !isWriting();
-    return can && store != null && store.size() > 0
+    return canSpill && store != null && store.size() > 0
         ? store.bytes() + RowOrder.sortBytes(store.size())
         : 0;
   }
@@ -90,10 +90,10 @@ public final class SortOperator extends SpillingOperator {
     if (store == null || spill == null) {
       return NOT_BLOCKED;
     }
-    int[] inOrder = order.sort(store, context.cancellation());
+    int[] sortedOrder = order.sort(store, context.cancellation());
     SpillFile run = spill.create(context.statistics(), context.cancellation());
     runs.add(run);
-    return beginWrite(run.write(SpillBatches.of(store, inOrder, 0, inOrder.length)));
+    return beginWrite(run.write(SpillBatches.of(store, sortedOrder, 0, sortedOrder.length)));
   }
 
   @Override
@@ -128,20 +128,20 @@ public final class SortOperator extends SpillingOperator {
     long largest = runs.stream().mapToLong(SpillFile::largestBatchBytes).max().orElse(1);
     // Each run needs five blocks: two that are read ahead, two in the merger, and one for a copy.
     // The merge uses at most a quarter of the memory limit.
-    long affordable = context.memory().effectiveLimit() / 4 / Math.max(1, 5 * largest);
-    int fanIn = (int) Math.max(2, Math.min(MAX_FAN_IN, affordable));
+    long maxRunsInMemory = context.memory().effectiveLimit() / 4 / Math.max(1, 5 * largest);
+    int fanIn = (int) Math.max(2, Math.min(MAX_FAN_IN, maxRunsInMemory));
     List<SpillFile> merged = runs.subList(0, Math.min(fanIn, runs.size()));
     long readAhead = merged.stream().mapToLong(SpillFile::largestBatchBytes).sum();
     context.memory().set(2 * readAhead);
     List<SortedStream> streams = merged.stream().map(run -> SortedStream.of(run.reader())).toList();
-    StreamMerger made = new StreamMerger(context, streams, types, order, readAhead);
+    StreamMerger runMerger = new StreamMerger(context, streams, types, order, readAhead);
     SpillArea spill = context.spill();
     if (merged.size() == runs.size() || spill == null) {
-      merger = made;
+      merger = runMerger;
     } else {
       intermediateMerge =
           new IntermediateMerge(
-              made, spill.create(context.statistics(), context.cancellation()), merged.size());
+              runMerger, spill.create(context.statistics(), context.cancellation()), merged.size());
     }
   }
 
@@ -172,30 +172,30 @@ public final class SortOperator extends SpillingOperator {
     if (isWriting()) {
       return super.blocked();
     }
-    IntermediateMerge longer = intermediateMerge;
-    StreamMerger last = longer == null ? merger : longer.source();
-    return last == null ? NOT_BLOCKED : last.blocked();
+    IntermediateMerge activeMerge = intermediateMerge;
+    StreamMerger activeMerger = activeMerge == null ? merger : activeMerge.source();
+    return activeMerger == null ? NOT_BLOCKED : activeMerger.blocked();
   }
 
   @Override
   protected @Nullable VectorBatch output() {
-    IntermediateMerge longer = intermediateMerge;
-    if (longer != null) {
-      continueMerge(longer);
+    IntermediateMerge activeMerge = intermediateMerge;
+    if (activeMerge != null) {
+      continueMerge(activeMerge);
       return null;
     }
-    StreamMerger last = merger;
-    if (last != null) {
-      return last.next();
+    StreamMerger activeMerger = merger;
+    if (activeMerger != null) {
+      return activeMerger.next();
     }
     RowStore store = rows;
-    int[] inOrder = sortedRows;
-    if (store == null || inOrder == null || emittedRows == inOrder.length) {
+    int[] sortedOrder = sortedRows;
+    if (store == null || sortedOrder == null || emittedRows == sortedOrder.length) {
       return null;
     }
-    int[] part = context.nextRows(store, inOrder, emittedRows, inOrder.length);
+    int[] part = context.nextRows(store, sortedOrder, emittedRows, sortedOrder.length);
     emittedRows += part.length;
-    long held = store.bytes() + 4L * inOrder.length;
+    long held = store.bytes() + 4L * sortedOrder.length;
     context.memory().set(held + store.gatheredBytes(part, part.length));
     VectorBatch batch = store.gather(part, part.length);
     context.memory().set(held); // the driver accounts for the returned batch
@@ -204,27 +204,27 @@ public final class SortOperator extends SpillingOperator {
 
   @Override
   public boolean isFinished() {
-    int[] inOrder = sortedRows;
-    StreamMerger last = merger;
+    int[] sortedOrder = sortedRows;
+    StreamMerger activeMerger = merger;
     return rows == null
-        || (inOrder != null && emittedRows == inOrder.length)
-        || (last != null && last.isFinished());
+        || (sortedOrder != null && emittedRows == sortedOrder.length)
+        || (activeMerger != null && activeMerger.isFinished());
   }
 
   @Override
   protected void free() {
     rows = null;
     sortedRows = null;
-    StreamMerger last = merger;
+    StreamMerger activeMerger = merger;
     merger = null;
-    if (last != null) {
-      last.close();
+    if (activeMerger != null) {
+      activeMerger.close();
     }
-    IntermediateMerge longer = intermediateMerge;
+    IntermediateMerge activeMerge = intermediateMerge;
     intermediateMerge = null;
-    if (longer != null) {
-      longer.source().close();
-      longer.target().close();
+    if (activeMerge != null) {
+      activeMerge.source().close();
+      activeMerge.target().close();
     }
     runs.forEach(SpillFile::close);
     runs.clear();

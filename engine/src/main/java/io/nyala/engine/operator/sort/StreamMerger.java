@@ -120,8 +120,8 @@ final class StreamMerger {
     return count > 0;
   }
 
-  private void charge(long more) {
-    context.memory().set(readAheadBytes + rows.bytes() + prefixes.bytes() + more);
+  private void charge(long additionalBytes) {
+    context.memory().set(readAheadBytes + rows.bytes() + prefixes.bytes() + additionalBytes);
   }
 
   /** Makes sure that the winning stream has rows. Returns false if they are not available yet. */
@@ -171,13 +171,13 @@ final class StreamMerger {
   /**
    * Appends a batch of a stream to {@link #rows}.
    *
-   * @param others bytes to keep reserved in addition to the stored rows
+   * @param otherBytes bytes to keep reserved in addition to the stored rows
    */
-  private void append(InputStreamState stream, VectorBatch batch, long others) {
+  private void append(InputStreamState stream, VectorBatch batch, long otherBytes) {
     int count = batch.size();
     DecodedColumn[] columns = DecodedColumn.of(batch, allColumns);
     int from = rows.size();
-    charge(others + rows.growthBytes(columns, count) + prefixes.growthBytes(from + count));
+    charge(otherBytes + rows.growthBytes(columns, count) + prefixes.growthBytes(from + count));
     rows.append(columns, null, count);
     long[] part = new long[count];
     order.computePrefixes(columns, count, part);

@@ -53,26 +53,26 @@ final class AggregateWindowFunction extends FrameFunction {
 
   @Override
   WindowResult compute(PartitionSlice slice, int from, int end) {
-    Accumulator toCome = upcomingRowsState;
-    if (wholePartition && toCome != null) {
-      return new ConstantResult(computePartitionResult(toCome));
+    Accumulator upcoming = upcomingRowsState;
+    if (wholePartition && upcoming != null) {
+      return new ConstantResult(computePartitionResult(upcoming));
     }
     PartialResults partial = new PartialResults(call, cancellation, slice::chargeTemporarily);
     FrameAggregation aggregation = new FrameAggregation(slice.rows(), call, partial, null, 0);
     if (wholePartition) {
       return aggregation.aggregateWholePartitions();
     }
-    int goingOn = firstContinuedFrame(slice);
-    boolean reachesOn = toCome != null && goingOn < slice.rows().size();
-    Accumulator gone = droppedRowsState;
+    int firstContinuedPosition = firstContinuedFrame(slice);
+    boolean includesUpcomingRows = upcoming != null && firstContinuedPosition < slice.rows().size();
+    Accumulator dropped = droppedRowsState;
     return aggregation.aggregateFrames(
         slice.bounds(call.frame()),
         from,
         end,
         new FrameAggregation.OuterRowStates(
-            gone == null ? null : state(gone, 0),
-            reachesOn ? state(toCome, slice.nextBlock()) : null,
-            goingOn));
+            dropped == null ? null : state(dropped, 0),
+            includesUpcomingRows ? state(upcoming, slice.nextBlock()) : null,
+            firstContinuedPosition));
   }
 
   private static DecodedColumn[] state(Accumulator states, int group) {
@@ -86,12 +86,12 @@ final class AggregateWindowFunction extends FrameFunction {
    * the partition, for example a list of all values.
    */
   private FlatVector computePartitionResult(Accumulator all) {
-    FlatVector known = partitionResult;
-    if (known == null) {
-      known = (FlatVector) all.result(0, 1);
-      partitionResult = known;
+    FlatVector cached = partitionResult;
+    if (cached == null) {
+      cached = (FlatVector) all.result(0, 1);
+      partitionResult = cached;
     }
-    return known;
+    return cached;
   }
 
   private record ConstantResult(FlatVector value) implements WindowResult {
@@ -110,12 +110,12 @@ final class AggregateWindowFunction extends FrameFunction {
   void dropRows(PartitionSlice slice, int count) {
     if (startsAtPartitionStart && !wholePartition) {
       PartialResults partial = new PartialResults(call, cancellation, slice::chargeTemporarily);
-      Accumulator gone = droppedRowsState;
-      if (gone == null) {
-        gone = partial.newAccumulator();
-        droppedRowsState = gone;
+      Accumulator dropped = droppedRowsState;
+      if (dropped == null) {
+        dropped = partial.newAccumulator();
+        droppedRowsState = dropped;
       }
-      add(partial, gone, 0, slice.rows().rows(), 0, count);
+      add(partial, dropped, 0, slice.rows().rows(), 0, count);
     }
   }
 
@@ -123,12 +123,12 @@ final class AggregateWindowFunction extends FrameFunction {
   void preview(RowStore rows, int from, int end, int block, LongConsumer reserve) {
     if (needsUpcomingRows()) {
       PartialResults partial = new PartialResults(call, cancellation, reserve);
-      Accumulator toCome = upcomingRowsState;
-      if (toCome == null) {
-        toCome = partial.newAccumulator();
-        upcomingRowsState = toCome;
+      Accumulator upcoming = upcomingRowsState;
+      if (upcoming == null) {
+        upcoming = partial.newAccumulator();
+        upcomingRowsState = upcoming;
       }
-      add(partial, toCome, wholePartition ? 0 : block, rows, from, end);
+      add(partial, upcoming, wholePartition ? 0 : block, rows, from, end);
     }
   }
 
@@ -149,27 +149,27 @@ final class AggregateWindowFunction extends FrameFunction {
   }
 
   @Override
-  void onPreviewEnded(int blocks, BitSet peersGoOn, LongConsumer reserve) {
-    Accumulator toCome = upcomingRowsState;
-    if (toCome == null || wholePartition) {
+  void onPreviewEnded(int blocks, BitSet peerOnlyBlocks, LongConsumer reserve) {
+    Accumulator upcoming = upcomingRowsState;
+    if (upcoming == null || wholePartition) {
       return;
     }
     PartialResults partial = new PartialResults(call, cancellation, reserve);
     for (int block = blocks - 2; block >= 0; block--) {
-      if (endsAtPartitionEnd || peersGoOn.get(block + 1)) {
-        DecodedColumn[] following = state(toCome, block + 1);
-        partial.merge(toCome, new int[] {block}, 1, blocks, following, new int[1], 0);
+      if (endsAtPartitionEnd || peerOnlyBlocks.get(block + 1)) {
+        DecodedColumn[] following = state(upcoming, block + 1);
+        partial.merge(upcoming, new int[] {block}, 1, blocks, following, new int[1], 0);
       }
     }
   }
 
   @Override
   long bytes() {
-    Accumulator gone = droppedRowsState;
-    Accumulator toCome = upcomingRowsState;
+    Accumulator dropped = droppedRowsState;
+    Accumulator upcoming = upcomingRowsState;
     FlatVector all = partitionResult;
-    return (gone == null ? 0 : gone.bytes())
-        + (toCome == null ? 0 : toCome.bytes())
+    return (dropped == null ? 0 : dropped.bytes())
+        + (upcoming == null ? 0 : upcoming.bytes())
         + (all == null ? 0 : all.retainedBytes());
   }
 }

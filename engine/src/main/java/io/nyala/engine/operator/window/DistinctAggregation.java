@@ -56,8 +56,8 @@ final class DistinctAggregation {
     return new SlidingFrames(previous, frame).result();
   }
 
-  private FrameAggregation aggregationOver(BitSet counted) {
-    return new FrameAggregation(rows, call, partialResults, counted, rows.size() / Byte.SIZE);
+  private FrameAggregation aggregationOver(BitSet includedRows) {
+    return new FrameAggregation(rows, call, partialResults, includedRows, rows.size() / Byte.SIZE);
   }
 
   /**
@@ -136,7 +136,7 @@ final class DistinctAggregation {
      */
     private final int[] changedRow;
 
-    private final int[] changedPlace;
+    private final int[] changedSlot;
     private int changeCount;
 
     /**
@@ -161,7 +161,7 @@ final class DistinctAggregation {
       }
       this.ringSize = widest == 1 ? 1 : Integer.highestOneBit(widest - 1) << 1;
       this.changedRow = new int[2 * size + 1];
-      this.changedPlace = new int[2 * size + 1];
+      this.changedSlot = new int[2 * size + 1];
       this.lastChangeByPosition = new int[size];
     }
 
@@ -180,7 +180,7 @@ final class DistinctAggregation {
     }
 
     private void recordChanges() {
-      BitSet counting = new BitSet(lastChangeByPosition.length);
+      BitSet isInRing = new BitSet(lastChangeByPosition.length);
       int start = 0;
       int end = 0;
       for (int i = 0; i < lastChangeByPosition.length; i++) {
@@ -190,19 +190,19 @@ final class DistinctAggregation {
           throw new IllegalStateException("a window frame moved backwards");
         }
         for (int leaving = start; leaving < Math.min(newStart, end); leaving++) {
-          if (counting.get(leaving)) {
+          if (isInRing.get(leaving)) {
             recordChange(NONE, leaving);
           }
-          int heir = next[leaving];
-          if (heir >= newStart && heir < end) {
-            counting.set(heir);
-            recordChange(heir, heir);
+          int nextDuplicate = next[leaving];
+          if (nextDuplicate >= newStart && nextDuplicate < end) {
+            isInRing.set(nextDuplicate);
+            recordChange(nextDuplicate, nextDuplicate);
           }
         }
         start = newStart;
         for (int entering = Math.max(end, start); entering < newEnd; entering++) {
           if (previous[entering] < start) {
-            counting.set(entering);
+            isInRing.set(entering);
             recordChange(entering, entering);
           }
         }
@@ -214,7 +214,7 @@ final class DistinctAggregation {
     private void recordChange(int row, int position) {
       changeCount++;
       changedRow[changeCount] = row;
-      changedPlace[changeCount] = position & (ringSize - 1);
+      changedSlot[changeCount] = position & (ringSize - 1);
     }
 
     /**
@@ -224,7 +224,7 @@ final class DistinctAggregation {
     private Accumulator computeLeafStates() {
       Accumulator states = partialResults.newAccumulator();
       DecodedColumn[] all = rows.decodeColumns(call.arguments(), 0, rows.size());
-      long held = retainedBytes(rows.size()) + PartialResults.bytes(all);
+      long otherBytes = retainedBytes(rows.size()) + PartialResults.bytes(all);
       int[] groups = new int[PartialResults.ROWS_PER_STEP];
       int[] positions = new int[PartialResults.ROWS_PER_STEP];
       int count = 0;
@@ -235,7 +235,7 @@ final class DistinctAggregation {
         }
         if (count == groups.length || change == changeCount) {
           DecodedColumn[] selected = PartialResults.select(all, positions, count);
-          partialResults.add(states, groups, count, changeCount + 1, selected, held);
+          partialResults.add(states, groups, count, changeCount + 1, selected, otherBytes);
           count = 0;
         }
       }
@@ -252,7 +252,7 @@ final class DistinctAggregation {
     private Accumulator computeLevelAbove(Accumulator below, int[] newest, int height) {
       partialResults.reserve(retainedBytes(rows.size()) + 2 * below.bytes());
       DecodedColumn[] states = PartialResults.states(below, changeCount + 1);
-      long held = retainedBytes(rows.size()) + PartialResults.bytes(states);
+      long otherBytes = retainedBytes(rows.size()) + PartialResults.bytes(states);
       Accumulator above = partialResults.newAccumulator();
       Arrays.fill(newest, 0, ringSize >> height, 0);
       int[] groups = new int[PartialResults.ROWS_PER_STEP];
@@ -260,14 +260,14 @@ final class DistinctAggregation {
       int[] right = new int[PartialResults.ROWS_PER_STEP];
       int count = 0;
       for (int change = 1; change <= changeCount; change++) {
-        int node = changedPlace[change] >> height;
+        int node = changedSlot[change] >> height;
         newest[node] = change;
         groups[count] = change;
         left[count] = newest[node & ~1];
         right[count++] = newest[node | 1];
         if (count == groups.length || change == changeCount) {
-          partialResults.merge(above, groups, count, changeCount + 1, states, left, held);
-          partialResults.merge(above, groups, count, changeCount + 1, states, right, held);
+          partialResults.merge(above, groups, count, changeCount + 1, states, left, otherBytes);
+          partialResults.merge(above, groups, count, changeCount + 1, states, right, otherBytes);
           count = 0;
         }
       }

@@ -117,7 +117,7 @@ final class FrameAggregation {
 
   /** Adds each row to its group, except rows that are not in {@link #includedRows}. */
   private void addRows(
-      Accumulator target, int[] groups, int from, int count, int groupCount, long held) {
+      Accumulator target, int[] groups, int from, int count, int groupCount, long heldBytes) {
     DecodedColumn[] arguments = arguments(from, count);
     int kept = count;
     if (includedRows != null) {
@@ -131,7 +131,7 @@ final class FrameAggregation {
       }
       arguments = PartialResults.select(arguments, positions, kept);
     }
-    partialResults.add(target, groups, kept, groupCount, arguments, held);
+    partialResults.add(target, groups, kept, groupCount, arguments, heldBytes);
   }
 
   /**
@@ -155,17 +155,17 @@ final class FrameAggregation {
   }
 
   /** Computes the results of the positions {@code from} (inclusive) to {@code to} (exclusive). */
-  WindowResult aggregateFrames(FrameBounds frame, int from, int to, OuterRowStates edges) {
+  WindowResult aggregateFrames(FrameBounds frame, int from, int to, OuterRowStates outerStates) {
     List<DecodedColumn[]> levels = buildLevels();
-    long held = otherBytes + levels.stream().mapToLong(PartialResults::bytes).sum();
+    long heldBytes = otherBytes + levels.stream().mapToLong(PartialResults::bytes).sum();
     Accumulator result = partialResults.newAccumulator();
     int size = rows.size();
     DecodedColumn[] all = arguments(0, size);
-    held += PartialResults.bytes(all);
-    partialResults.reserve(held + result.growthBytes(all, size, 0));
+    heldBytes += PartialResults.bytes(all);
+    partialResults.reserve(heldBytes + result.growthBytes(all, size, 0));
     result.ensureGroups(size);
-    mergeIntoPositions(result, from, to, edges.before(), held);
-    PendingMerges pairs = new PendingMerges();
+    mergeIntoPositions(result, from, to, outerStates.before(), heldBytes);
+    PendingMerges pendingMerges = new PendingMerges();
     for (int i = from; i < to; i++) {
       int start = frame.start()[i];
       int end = frame.end()[i];
@@ -174,8 +174,8 @@ final class FrameAggregation {
         boolean top = level == levels.size();
         int stopLeft = top ? end : Math.min(end, roundUp(start));
         int stopRight = top ? end : Math.max(stopLeft, end - end % FANOUT);
-        pairs.add(level, i, start, stopLeft);
-        pairs.add(level, i, stopRight, end);
+        pendingMerges.add(level, i, start, stopLeft);
+        pendingMerges.add(level, i, stopRight, end);
         start = stopLeft / FANOUT + (stopLeft % FANOUT == 0 ? 0 : 1);
         end = stopRight / FANOUT;
         level = top ? level : level + 1;
@@ -183,11 +183,12 @@ final class FrameAggregation {
           break;
         }
       }
-      if (pairs.isFull() || i == to - 1) {
-        pairs.flush(result, all, levels, held, size);
+      if (pendingMerges.isFull() || i == to - 1) {
+        pendingMerges.flush(result, all, levels, heldBytes, size);
       }
     }
-    mergeIntoPositions(result, Math.max(from, edges.afterFrom()), to, edges.after(), held);
+    mergeIntoPositions(
+        result, Math.max(from, outerStates.afterFrom()), to, outerStates.after(), heldBytes);
     return new WindowResult() {
       @Override
       public Vector values(int from, int count) {
@@ -203,7 +204,7 @@ final class FrameAggregation {
 
   /** Merges one partial result into the results of several positions. */
   private void mergeIntoPositions(
-      Accumulator result, int from, int to, DecodedColumn @Nullable [] state, long held) {
+      Accumulator result, int from, int to, DecodedColumn @Nullable [] state, long heldBytes) {
     if (state == null) {
       return;
     }
@@ -212,7 +213,7 @@ final class FrameAggregation {
       int count = Math.min(PartialResults.ROWS_PER_STEP, to - next);
       int[] groups = new int[count];
       Arrays.setAll(groups, i -> first + i);
-      partialResults.merge(result, groups, count, rows.size(), state, new int[count], held);
+      partialResults.merge(result, groups, count, rows.size(), state, new int[count], heldBytes);
     }
   }
 
@@ -224,7 +225,7 @@ final class FrameAggregation {
   private List<DecodedColumn[]> buildLevels() {
     List<DecodedColumn[]> levels = new ArrayList<>();
     int below = rows.size();
-    long held = otherBytes;
+    long heldBytes = otherBytes;
     while (below > FANOUT) {
       int nodes = (below + FANOUT - 1) / FANOUT;
       Accumulator level = partialResults.newAccumulator();
@@ -237,16 +238,16 @@ final class FrameAggregation {
         int groupCount = (from + count - 1) / FANOUT + 1;
         int firstOfChunk = from;
         if (levels.isEmpty()) {
-          addRows(level, groups, from, count, groupCount, held);
+          addRows(level, groups, from, count, groupCount, heldBytes);
         } else {
           int[] positions = new int[count];
           Arrays.setAll(positions, i -> firstOfChunk + i);
           DecodedColumn[] states = levels.get(levels.size() - 1);
-          partialResults.merge(level, groups, count, groupCount, states, positions, held);
+          partialResults.merge(level, groups, count, groupCount, states, positions, heldBytes);
         }
       }
       DecodedColumn[] columns = PartialResults.states(level, nodes);
-      held += PartialResults.bytes(columns);
+      heldBytes += PartialResults.bytes(columns);
       levels.add(columns);
       below = nodes;
     }
@@ -282,7 +283,7 @@ final class FrameAggregation {
         Accumulator result,
         DecodedColumn[] arguments,
         List<DecodedColumn[]> levels,
-        long held,
+        long heldBytes,
         int groups) {
       for (int level = 0; level < results.size(); level++) {
         int count = results.get(level).size;
@@ -293,10 +294,10 @@ final class FrameAggregation {
         int[] sources = nodes.get(level).elements;
         if (level == 0) {
           DecodedColumn[] selected = PartialResults.select(arguments, sources, count);
-          partialResults.add(result, targets, count, groups, selected, held);
+          partialResults.add(result, targets, count, groups, selected, heldBytes);
         } else {
           partialResults.merge(
-              result, targets, count, groups, levels.get(level - 1), sources, held);
+              result, targets, count, groups, levels.get(level - 1), sources, heldBytes);
         }
         results.get(level).size = 0;
         nodes.get(level).size = 0;

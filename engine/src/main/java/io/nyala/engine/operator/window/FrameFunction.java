@@ -37,21 +37,21 @@ abstract class FrameFunction extends WindowFunction {
 
   @Override
   int countComputablePositions(PartitionSlice slice) {
-    int known = slice.rows().size();
+    int computableCount = slice.rows().size();
     if (slice.isEndOfPartition()) {
-      return known;
+      return computableCount;
     }
-    boolean looked = needsUpcomingRows() && slice.nextBlock() != PartitionSlice.NO_BLOCK;
-    if (endsAtPartitionEnd && !looked) {
+    boolean hasPreviewed = needsUpcomingRows() && slice.nextBlock() != PartitionSlice.NO_BLOCK;
+    if (endsAtPartitionEnd && !hasPreviewed) {
       return 0;
     }
     FrameBounds bounds = slice.bounds(call.frame());
     // a frame bound after the last row in memory may change when more rows arrive
-    int[] bound = looked ? bounds.start() : bounds.end();
-    while (known > 0 && bound[known - 1] == slice.rows().size()) {
-      known--;
+    int[] bound = hasPreviewed ? bounds.start() : bounds.end();
+    while (computableCount > 0 && bound[computableCount - 1] == slice.rows().size()) {
+      computableCount--;
     }
-    return known;
+    return computableCount;
   }
 
   @Override

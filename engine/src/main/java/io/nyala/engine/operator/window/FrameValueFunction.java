@@ -47,30 +47,31 @@ final class FrameValueFunction extends FrameFunction {
     FrameBounds frame = slice.bounds(call.frame());
     int[] found =
         isLastValue ? findPreviousQualifyingPositions(rows) : findNextQualifyingPositions(rows);
-    int goingOn = firstContinuedFrame(slice);
-    Vector toCome = goingOn < rows.size() ? upcomingValue(slice.nextBlock()) : null;
+    int firstContinuedPosition = firstContinuedFrame(slice);
+    Vector upcoming =
+        firstContinuedPosition < rows.size() ? upcomingValue(slice.nextBlock()) : null;
     int[] source = new int[rows.size()];
     for (int i = from; i < end; i++) {
       int first = frame.start()[i];
-      int behind = frame.end()[i];
-      int position = first == behind ? NONE : found[isLastValue ? behind - 1 : first];
-      boolean inFrame = position >= first && position < behind;
-      int atHand = inFrame ? rows.order()[position] : RowValueResult.NONE;
-      boolean hasBefore = startsAtPartitionStart && droppedRowsValue != null;
-      boolean hasAhead = i >= goingOn && toCome != null;
+      int frameEnd = frame.end()[i];
+      int position = first == frameEnd ? NONE : found[isLastValue ? frameEnd - 1 : first];
+      boolean inFrame = position >= first && position < frameEnd;
+      int rowInMemory = inFrame ? rows.order()[position] : RowValueResult.NONE;
+      boolean hasDroppedValue = startsAtPartitionStart && droppedRowsValue != null;
+      boolean hasUpcomingValue = i >= firstContinuedPosition && upcoming != null;
       if (isLastValue) {
         source[i] =
-            hasAhead
+            hasUpcomingValue
                 ? RowValueResult.UPCOMING_ROW
-                : inFrame || !hasBefore ? atHand : RowValueResult.DROPPED_ROW;
+                : inFrame || !hasDroppedValue ? rowInMemory : RowValueResult.DROPPED_ROW;
       } else {
         source[i] =
-            hasBefore
+            hasDroppedValue
                 ? RowValueResult.DROPPED_ROW
-                : inFrame || !hasAhead ? atHand : RowValueResult.UPCOMING_ROW;
+                : inFrame || !hasUpcomingValue ? rowInMemory : RowValueResult.UPCOMING_ROW;
       }
     }
-    return new RowValueResult(rows, column, type, source, droppedRowsValue, toCome);
+    return new RowValueResult(rows, column, type, source, droppedRowsValue, upcoming);
   }
 
   private boolean qualifies(ColumnStore store, int row) {
@@ -146,14 +147,19 @@ final class FrameValueFunction extends FrameFunction {
   }
 
   @Override
-  void onPreviewEnded(int blocks, BitSet peersGoOn, LongConsumer reserve) {
+  void onPreviewEnded(int blocks, BitSet peerOnlyBlocks, LongConsumer reserve) {
     if (needsUpcomingRows()) {
       for (int block = blocks - 2; block >= 0; block--) {
         int following =
-            endsAtPartitionEnd || peersGoOn.get(block + 1) ? valueIndexByBlock.get(block + 1) : 0;
-        int own = valueIndexByBlock.get(block);
+            endsAtPartitionEnd || peerOnlyBlocks.get(block + 1)
+                ? valueIndexByBlock.get(block + 1)
+                : 0;
+        int ownIndex = valueIndexByBlock.get(block);
         valueIndexByBlock.set(
-            block, isLastValue ? (following != 0 ? following : own) : own != 0 ? own : following);
+            block,
+            isLastValue
+                ? (following != 0 ? following : ownIndex)
+                : ownIndex != 0 ? ownIndex : following);
       }
     }
   }
@@ -165,8 +171,8 @@ final class FrameValueFunction extends FrameFunction {
 
   @Override
   long bytes() {
-    Vector gone = droppedRowsValue;
-    return (gone == null ? 0 : gone.retainedBytes())
+    Vector dropped = droppedRowsValue;
+    return (dropped == null ? 0 : dropped.retainedBytes())
         + upcomingValues.bytes()
         + valueIndexByBlock.bytes();
   }

@@ -53,7 +53,7 @@ final class PartialResults {
   /**
    * Adds rows to groups.
    *
-   * @param others bytes to keep reserved in addition to the size of the target
+   * @param otherBytes bytes to keep reserved in addition to the size of the target
    */
   void add(
       Accumulator target,
@@ -61,16 +61,16 @@ final class PartialResults {
       int count,
       int groupCount,
       DecodedColumn[] arguments,
-      long others) {
+      long otherBytes) {
     cancellation.check();
-    reserve.accept(others + target.bytes() + target.growthBytes(arguments, groupCount, count));
+    reserve.accept(otherBytes + target.bytes() + target.growthBytes(arguments, groupCount, count));
     target.ensureGroups(groupCount);
     try {
       target.add(groups, count, arguments);
     } catch (NyalaException e) {
       throw e.from(call.origin());
     }
-    reserve.accept(others + target.bytes());
+    reserve.accept(otherBytes + target.bytes());
   }
 
   /**
@@ -84,10 +84,10 @@ final class PartialResults {
       int groupCount,
       DecodedColumn[] states,
       int[] positions,
-      long others) {
+      long otherBytes) {
     DecodedColumn[] selected = select(states, positions, count);
     cancellation.check();
-    reserve.accept(others + target.bytes() + target.growthBytes(selected, groupCount, count));
+    reserve.accept(otherBytes + target.bytes() + target.growthBytes(selected, groupCount, count));
     target.ensureGroups(groupCount);
     target.merge(groups, count, selected);
   }

@@ -5,14 +5,14 @@ package io.nyala.engine.operator.window;
  * count the rows of the partition from 0. Peers are rows with equal order keys.
  *
  * @param rowsBefore number of rows before the first row in memory
- * @param firstPeerPlace index of the first peer of the first row in memory
+ * @param firstPeerIndex index of the first peer of the first row in memory
  * @param peerGroupsBefore number of peer groups before the group of the first row in memory
  * @param size number of rows in the partition; {@link #UNKNOWN} if they have not all been counted
- * @param peersEndPlace index after the last peer of the last row in memory; {@link #UNKNOWN} if all
+ * @param peersEndIndex index after the last peer of the last row in memory; {@link #UNKNOWN} if all
  *     its known peers are in memory
  */
 record PartitionContext(
-    long rowsBefore, long firstPeerPlace, long peerGroupsBefore, long size, long peersEndPlace) {
+    long rowsBefore, long firstPeerIndex, long peerGroupsBefore, long size, long peersEndIndex) {
   static final long UNKNOWN = -1;
 
   /** The context of rows that form whole partitions, so that no rows exist outside of memory. */
@@ -23,7 +23,7 @@ record PartitionContext(
    * rows.
    */
   PartitionContext withLaterRows(long newSize, long newPeersEnd) {
-    return new PartitionContext(rowsBefore, firstPeerPlace, peerGroupsBefore, newSize, newPeersEnd);
+    return new PartitionContext(rowsBefore, firstPeerIndex, peerGroupsBefore, newSize, newPeersEnd);
   }
 
   /**
@@ -36,7 +36,7 @@ record PartitionContext(
     }
     return new PartitionContext(
         rows.rowNumberInPartition(position),
-        rows.firstPeerPlace(position),
+        rows.firstPeerIndex(position),
         groups,
         UNKNOWN,
         UNKNOWN);

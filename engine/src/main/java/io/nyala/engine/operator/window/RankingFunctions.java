@@ -16,7 +16,7 @@ final class RankingFunctions {
   }
 
   static WindowResult rank(SortedRows rows) {
-    return longResult(position -> rows.firstPeerPlace(position) + 1);
+    return longResult(position -> rows.firstPeerIndex(position) + 1);
   }
 
   static WindowResult denseRank(SortedRows rows) {
@@ -44,14 +44,14 @@ final class RankingFunctions {
     return doubleResult(
         position -> {
           long others = rows.partitionSize(position) - 1;
-          return others == 0 ? 0 : (double) rows.firstPeerPlace(position) / others;
+          return others == 0 ? 0 : (double) rows.firstPeerIndex(position) / others;
         });
   }
 
   /** Computes the share of the partition's rows that come before the row or are its peers. */
   static WindowResult cumulativeDistribution(SortedRows rows) {
     return doubleResult(
-        position -> (double) rows.peersEndPlace(position) / rows.partitionSize(position));
+        position -> (double) rows.peersEndIndex(position) / rows.partitionSize(position));
   }
 
   /**
@@ -62,13 +62,13 @@ final class RankingFunctions {
     return longResult(
         position -> {
           long size = rows.partitionSize(position);
-          long place = rows.rowNumberInPartition(position);
-          long small = size / buckets;
-          long larger = size % buckets;
-          long inLarger = larger * (small + 1);
-          return place < inLarger
-              ? place / (small + 1) + 1
-              : larger + (place - inLarger) / small + 1;
+          long rowIndex = rows.rowNumberInPartition(position);
+          long smallBucketSize = size / buckets;
+          long largeBucketCount = size % buckets;
+          long rowsInLargeBuckets = largeBucketCount * (smallBucketSize + 1);
+          return rowIndex < rowsInLargeBuckets
+              ? rowIndex / (smallBucketSize + 1) + 1
+              : largeBucketCount + (rowIndex - rowsInLargeBuckets) / smallBucketSize + 1;
         });
   }
 

@@ -63,25 +63,27 @@ final class RowValueResult implements WindowResult {
   @Override
   public Vector values(int from, int count) {
     int[] part = new int[count];
-    int[] places = new int[count];
-    boolean elsewhere = false;
+    int[] indexes = new int[count];
+    boolean usesOuterRows = false;
     for (int i = 0; i < count; i++) {
       int row = sourceRows[from + i];
-      elsewhere |= row < NONE;
+      usesOuterRows |= row < NONE;
       part[i] = Math.max(NONE, row);
-      places[i] = row == DROPPED_ROW ? count : row == UPCOMING_ROW ? count + 1 : i;
+      indexes[i] = row == DROPPED_ROW ? count : row == UPCOMING_ROW ? count + 1 : i;
     }
-    Vector atHand = rows.column(column).gather(part, count);
-    return elsewhere ? withDroppedAndUpcomingValues(atHand, count, places) : atHand;
+    Vector inMemoryValues = rows.column(column).gather(part, count);
+    return usesOuterRows
+        ? withDroppedAndUpcomingValues(inMemoryValues, count, indexes)
+        : inMemoryValues;
   }
 
-  private Vector withDroppedAndUpcomingValues(Vector atHand, int count, int[] places) {
+  private Vector withDroppedAndUpcomingValues(Vector inMemoryValues, int count, int[] indexes) {
     ColumnStore all = ColumnStore.create(type);
-    all.append(DecodedColumn.of(atHand), null, count);
+    all.append(DecodedColumn.of(inMemoryValues), null, count);
     Vector none = rows.column(column).gather(new int[] {NONE}, 1);
     all.append(DecodedColumn.of(droppedRowValue == null ? none : droppedRowValue), null, 1);
     all.append(DecodedColumn.of(upcomingRowValue == null ? none : upcomingRowValue), null, 1);
-    return all.gather(places, count);
+    return all.gather(indexes, count);
   }
 
   @Override

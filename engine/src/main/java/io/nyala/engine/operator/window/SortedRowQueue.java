@@ -32,29 +32,31 @@ final class SortedRowQueue {
   /**
    * Adds the first rows of a batch.
    *
-   * @param others bytes to keep reserved in addition to the rows
+   * @param otherBytes bytes to keep reserved in addition to the rows
    */
-  void append(DecodedColumn[] columns, int count, long others) {
-    context.memory().set(others + store.bytes() + store.growthBytes(columns, count));
+  void append(DecodedColumn[] columns, int count, long otherBytes) {
+    context.memory().set(otherBytes + store.bytes() + store.growthBytes(columns, count));
     store.append(columns, null, count);
-    context.memory().set(others + store.bytes());
+    context.memory().set(otherBytes + store.bytes());
   }
 
   /**
    * Removes the first rows.
    *
-   * @param held bytes that are charged to the account at present, including the rows
+   * @param reservedBytes bytes that are charged to the account at present, including the rows
    */
-  void dropFirst(int count, long held) {
-    RowStore before = store;
+  void dropFirst(int count, long reservedBytes) {
+    RowStore oldStore = store;
     RowStore next = new RowStore(types);
-    int[] kept = IntStream.range(count, before.size()).toArray();
+    int[] kept = IntStream.range(count, oldStore.size()).toArray();
     for (int from = 0; from < kept.length; ) {
-      int[] part = context.nextRows(before, kept, from, kept.length);
+      int[] part = context.nextRows(oldStore, kept, from, kept.length);
       from += part.length;
-      context.memory().set(held + next.bytes() + 2 * before.gatheredBytes(part, part.length));
+      context
+          .memory()
+          .set(reservedBytes + next.bytes() + 2 * oldStore.gatheredBytes(part, part.length));
       next.append(
-          DecodedColumn.of(before.gather(part, part.length), allColumns), null, part.length);
+          DecodedColumn.of(oldStore.gather(part, part.length), allColumns), null, part.length);
     }
     store = next;
     context.memory().set(next.bytes());

@@ -34,14 +34,14 @@ record SortedRows(
    * Creates the view for the first rows of a store, which must be sorted already.
    *
    * @param size number of rows
-   * @param around describes the rest of the partition if the rows are only a part of it
+   * @param partitionContext describes the rest of the partition if the rows are only a part of it
    */
   static SortedRows of(
       RowStore rows,
       int size,
       List<Integer> partitionKeys,
       List<SortKey> orderKeys,
-      PartitionContext around) {
+      PartitionContext partitionContext) {
     int[] order = new int[size];
     for (int i = 0; i < size; i++) {
       order[i] = i;
@@ -64,7 +64,7 @@ record SortedRows(
         endsFromStarts(partitionStart),
         peerStart,
         endsFromStarts(peerStart),
-        around);
+        partitionContext);
   }
 
   /** Returns an order in which the rows of each partition are next to each other. */
@@ -94,18 +94,18 @@ record SortedRows(
    * Returns the index, within the partition, of the row's first peer. Peers are rows with equal
    * order keys.
    */
-  long firstPeerPlace(int position) {
+  long firstPeerIndex(int position) {
     int first = peerStart[position];
     return first == 0
-        ? partitionContext.firstPeerPlace()
+        ? partitionContext.firstPeerIndex()
         : partitionContext.rowsBefore() + first - partitionStart[position];
   }
 
   /** Returns the index, within the partition, of the row that follows the row's last peer. */
-  long peersEndPlace(int position) {
+  long peersEndIndex(int position) {
     int end = peerEnd[position];
-    return end == size() && partitionContext.peersEndPlace() != PartitionContext.UNKNOWN
-        ? partitionContext.peersEndPlace()
+    return end == size() && partitionContext.peersEndIndex() != PartitionContext.UNKNOWN
+        ? partitionContext.peersEndIndex()
         : partitionContext.rowsBefore() + end - partitionStart[position];
   }
 

@@ -73,7 +73,7 @@ final class StreamedPartition {
   private @Nullable RowStore lastWrittenRow;
   private int blocksWritten;
   private int blocksRead;
-  private long firstWrittenPlace;
+  private long firstWrittenRowIndex;
   private long rowsWritten;
 
   /** Per block, the number of rows written before it. */
@@ -120,9 +120,9 @@ final class StreamedPartition {
    * Returns whether the partition accepts rows from the sort now. Otherwise call {@link #compute}.
    */
   boolean acceptsRows() {
-    boolean computes =
+    boolean mustCompute =
         step == Step.GATHERING && (rows.bytes() >= computeThresholdBytes || mustWrite());
-    return !inputEnded && !pendingWrite.isActive() && !computes;
+    return !inputEnded && !pendingWrite.isActive() && !mustCompute;
   }
 
   /**
@@ -212,7 +212,7 @@ final class StreamedPartition {
   private void startWriting() {
     SpillArea area = context.spill();
     if (area != null) {
-      firstWrittenPlace = partitionContext.rowsBefore();
+      firstWrittenRowIndex = partitionContext.rowsBefore();
       file = area.create(context.statistics(), context.cancellation());
       step = Step.WRITING;
       computeThresholdBytes = chunkBytes;
@@ -228,7 +228,7 @@ final class StreamedPartition {
       throw new IllegalStateException("The window partition has no spill file to write to");
     }
     int blockRows = SpillBatches.rowsPerBlock(store);
-    List<int[]> cut = new ArrayList<>();
+    List<int[]> blocks = new ArrayList<>();
     long held = rows.bytes() + overheadBytes();
     int from = 0;
     while (from < store.size()) {
@@ -238,7 +238,7 @@ final class StreamedPartition {
         end = peersEnd(store, from, end);
       }
       int first = from;
-      cut.add(IntStream.range(first, end).toArray());
+      blocks.add(IntStream.range(first, end).toArray());
       for (WindowFunction function : functions) {
         function.preview(
             store, first, end, blocksWritten, bytes -> context.memory().set(held + bytes));
@@ -254,7 +254,7 @@ final class StreamedPartition {
     }
     var unused =
         pendingWrite.begin(
-            target.write(cut.stream().map(part -> store.gather(part, part.length)).iterator()));
+            target.write(blocks.stream().map(part -> store.gather(part, part.length)).iterator()));
   }
 
   private boolean isPeerOfPreviousRow(RowStore store, int row) {
@@ -322,9 +322,9 @@ final class StreamedPartition {
     if (known > emittedPosition) {
       return new ComputedRows(context, slice, functions, emittedPosition, known);
     }
-    boolean room =
+    boolean hasMemory =
         context.memory().trySet(rows.bytes() + overheadBytes() + workingBytes(rows.size()));
-    if (canWrite() && (!room || mustWrite())) {
+    if (canWrite() && (!hasMemory || mustWrite())) {
       startWriting();
     } else {
       computeThresholdBytes = 2 * rows.bytes();
@@ -336,8 +336,8 @@ final class StreamedPartition {
     long held = rows.bytes() + overheadBytes() + SortedRows.bytes(rows.size());
     context.memory().set(held);
     boolean last = step == Step.READING ? blocksRead == blocksWritten : inputEnded;
-    boolean looked = step == Step.READING && !last;
-    boolean morePeers = looked && peerOnlyBlocks.get(blocksRead);
+    boolean hasPreviewed = step == Step.READING && !last;
+    boolean morePeers = hasPreviewed && peerOnlyBlocks.get(blocksRead);
     PartitionContext known =
         step == Step.READING
             ? partitionContext.withLaterRows(
@@ -350,7 +350,7 @@ final class StreamedPartition {
         context,
         SortedRows.of(rows.store(), rows.size(), List.of(), window.orderKeys(), known),
         last,
-        looked ? blocksRead : PartitionSlice.NO_BLOCK,
+        hasPreviewed ? blocksRead : PartitionSlice.NO_BLOCK,
         morePeers,
         held);
   }
@@ -360,7 +360,7 @@ final class StreamedPartition {
    * one, returns the index after the last written row.
    */
   private long firstRowOfBlock(int block) {
-    return firstWrittenPlace + (block < blocksWritten ? blockStarts.get(block) : rowsWritten);
+    return firstWrittenRowIndex + (block < blocksWritten ? blockStarts.get(block) : rowsWritten);
   }
 
   /** Reads blocks from disk. Returns false if the next block is not available yet. */

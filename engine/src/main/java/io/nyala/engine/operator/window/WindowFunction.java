@@ -70,9 +70,10 @@ abstract class WindowFunction {
   /**
    * Tells the function that it has seen all blocks.
    *
-   * @param peersGoOn the blocks whose rows all have the same order keys as the row before the block
+   * @param peerOnlyBlocks the blocks whose rows all have the same order keys as the row before the
+   *     block
    */
-  void onPreviewEnded(int blocks, BitSet peersGoOn, LongConsumer reserve) {}
+  void onPreviewEnded(int blocks, BitSet peerOnlyBlocks, LongConsumer reserve) {}
 
   /** Returns the bytes that the function holds between two slices. */
   long bytes() {

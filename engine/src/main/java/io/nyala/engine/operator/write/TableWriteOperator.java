@@ -74,31 +74,31 @@ public final class TableWriteOperator implements Operator {
     if (result == null || !result.isDone() || done) {
       return null;
     }
-    Iterator<byte[]> left = reportRows;
-    if (left == null) {
-      left = SinkReportCodec.encode(resultOf(result)).iterator();
-      reportRows = left;
+    Iterator<byte[]> remainingRows = reportRows;
+    if (remainingRows == null) {
+      remainingRows = SinkReportCodec.encode(resultOf(result)).iterator();
+      reportRows = remainingRows;
     }
-    VectorBatch batch = left.hasNext() ? nextReportBatch(left) : null;
-    done = !left.hasNext();
+    VectorBatch batch = remainingRows.hasNext() ? nextReportBatch(remainingRows) : null;
+    done = !remainingRows.hasNext();
     return batch;
   }
 
   /** Returns the next batch, with as many rows as fit but at least one. */
   private static VectorBatch nextReportBatch(Iterator<byte[]> rows) {
-    List<byte[]> taken = new ArrayList<>();
+    List<byte[]> batchRows = new ArrayList<>();
     int total = 0;
     while (rows.hasNext() && total < BATCH_BYTES) {
       byte[] row = rows.next();
-      taken.add(row);
+      batchRows.add(row);
       total += row.length;
     }
     byte[] data = new byte[total];
-    int[] starts = new int[taken.size()];
-    int[] lengths = new int[taken.size()];
+    int[] starts = new int[batchRows.size()];
+    int[] lengths = new int[batchRows.size()];
     int at = 0;
     for (int i = 0; i < starts.length; i++) {
-      byte[] row = taken.get(i);
+      byte[] row = batchRows.get(i);
       System.arraycopy(row, 0, data, at, row.length);
       starts[i] = at;
       lengths[i] = row.length;

@@ -56,18 +56,18 @@ final class AggregateEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readSize();
-    LongVector marked =
+    LongVector groupEnds =
         rows.readBoolean() ? (LongVector) ColumnWire.read(rows, DataType.BOOLEAN, count) : null;
     arguments.read(rows, count);
     results.clear();
     for (int row = 0; row < count; row++) {
-      if (isCounted(row)) {
+      if (shouldAggregate(row)) {
         AggregationBuffer buffer =
             groupBuffer == null ? function.getNewAggregationBuffer() : groupBuffer;
         function.iterate(buffer, arguments.row(row));
         groupBuffer = buffer;
       }
-      if (marked == null || (!marked.isNull(row) && marked.values()[row] != 0)) {
+      if (groupEnds == null || (!groupEnds.isNull(row) && groupEnds.values()[row] != 0)) {
         results.add(
             function.evaluate(
                 groupBuffer == null ? function.getNewAggregationBuffer() : groupBuffer));
@@ -84,7 +84,7 @@ final class AggregateEvaluator implements Evaluator {
    * Returns whether a row is passed to the function. With DISTINCT, only the first of several rows
    * with equal arguments is passed, so the arguments of the current group are kept for comparison.
    */
-  private boolean isCounted(int row) {
+  private boolean shouldAggregate(int row) {
     if (signature.kind() != UserFunctionKind.DISTINCT_AGGREGATE) {
       return signature.kind() == UserFunctionKind.AGGREGATE;
     }

@@ -68,13 +68,13 @@ final class FrameEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readSize();
-    LongVector marked =
+    LongVector selectedRows =
         rows.readBoolean() ? (LongVector) ColumnWire.read(rows, DataType.BOOLEAN, count) : null;
     ArrayVector frames = (ArrayVector) ColumnWire.read(rows, frameType, count);
     elements.set(((FlatVector) frames.elements()).children());
     results.clear();
     for (int row = 0; row < count; row++) {
-      if (marked != null && (marked.isNull(row) || marked.values()[row] == 0)) {
+      if (selectedRows != null && (selectedRows.isNull(row) || selectedRows.values()[row] == 0)) {
         results.add(null);
         continue;
       }

@@ -167,9 +167,9 @@ final class ResultCollector {
       case INTERVAL_DAY_TIME -> {
         HiveIntervalDayTime interval =
             ((HiveIntervalDayTimeObjectInspector) inspector).getPrimitiveJavaObject(value);
-        boolean below = interval.getNanos() < 0;
-        numbers[row] = interval.getTotalSeconds() - (below ? 1 : 0);
-        lengths[row] = interval.getNanos() + (below ? 1_000_000_000 : 0);
+        boolean hasNegativeNanos = interval.getNanos() < 0;
+        numbers[row] = interval.getTotalSeconds() - (hasNegativeNanos ? 1 : 0);
+        lengths[row] = interval.getNanos() + (hasNegativeNanos ? 1_000_000_000 : 0);
       }
       case STRING -> {
         Text text = ((StringObjectInspector) inspector).getPrimitiveWritableObject(value);

@@ -36,17 +36,18 @@ final class ScalarEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readSize();
-    LongVector wanted =
+    LongVector selectedRows =
         rows.readBoolean() ? (LongVector) ColumnWire.read(rows, DataType.BOOLEAN, count) : null;
     arguments.read(rows, count);
     results.clear();
-    boolean once = arguments.areConstant() && signature.deterministic() && wanted == null;
-    Object value = once && count > 0 ? function.evaluate(arguments.row(0)) : null;
+    boolean evaluatesOnce =
+        arguments.areConstant() && signature.deterministic() && selectedRows == null;
+    Object value = evaluatesOnce && count > 0 ? function.evaluate(arguments.row(0)) : null;
     for (int row = 0; row < count; row++) {
-      if (wanted != null && (wanted.isNull(row) || wanted.values()[row] == 0)) {
+      if (selectedRows != null && (selectedRows.isNull(row) || selectedRows.values()[row] == 0)) {
         results.add(null);
       } else {
-        results.add(once ? value : function.evaluate(arguments.row(row)));
+        results.add(evaluatesOnce ? value : function.evaluate(arguments.row(row)));
       }
     }
     ColumnWire.write(values, results.vector(), null, count);

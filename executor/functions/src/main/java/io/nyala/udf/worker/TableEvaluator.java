@@ -59,7 +59,7 @@ final class TableEvaluator implements Evaluator {
   @Override
   public void evaluate(WireReader rows, WireWriter values) throws HiveException {
     int count = rows.readSize();
-    LongVector wanted =
+    LongVector selectedRows =
         rows.readBoolean() ? (LongVector) ColumnWire.read(rows, DataType.BOOLEAN, count) : null;
     arguments.read(rows, count);
     forwardedRows.clear();
@@ -67,7 +67,7 @@ final class TableEvaluator implements Evaluator {
     int[] lengths = new int[count];
     for (int row = 0; row < count; row++) {
       int start = forwardedRows.size();
-      if (wanted == null || (!wanted.isNull(row) && wanted.values()[row] != 0)) {
+      if (selectedRows == null || (!selectedRows.isNull(row) && selectedRows.values()[row] != 0)) {
         function.process(arguments.row(row));
       }
       lengths[row] = forwardedRows.size() - start;

@@ -65,9 +65,9 @@ public final class WorkerMain {
     Runtime.getRuntime().halt(status);
   }
 
-  private void serve(int jars) throws IOException {
+  private void serve(int jarCount) throws IOException {
     requireLibrary();
-    ClassLoader classes = loadJars(jars);
+    ClassLoader classes = loadJars(jarCount);
     // initializes Hive's logging, which reads files, before the restrictions apply
     TypeInfoUtils.getTypeInfoFromTypeString("int");
     boolean restricted = Restrictions.install();
@@ -113,10 +113,10 @@ public final class WorkerMain {
   /**
    * Loads the jars. Their temporary files are deleted as soon as the class loader has opened them.
    */
-  private ClassLoader loadJars(int jars) throws IOException {
-    Path[] files = new Path[jars];
-    URL[] urls = new URL[jars];
-    for (int i = 0; i < jars; i++) {
+  private ClassLoader loadJars(int jarCount) throws IOException {
+    Path[] files = new Path[jarCount];
+    URL[] urls = new URL[jarCount];
+    for (int i = 0; i < jarCount; i++) {
       ByteBuffer jar = WorkerMessage.read(in, WorkerMessage.MAX_REQUEST).body();
       files[i] = Files.createTempFile("nyala-udf", ".jar");
       try (FileChannel file = FileChannel.open(files[i], StandardOpenOption.WRITE)) {

@@ -31,7 +31,7 @@ final class Certificates {
     new SecureRandom().nextBytes(random);
     SandboxLayout.writePrivate(password, HexFormat.of().formatHex(random));
     Files.deleteIfExists(keyStore);
-    keytool(
+    runKeytool(
         "-genkeypair -alias sandbox -keyalg EC -groupname secp256r1 -dname CN=localhost -validity 3650"
             + " -ext san=dns:localhost,ip:127.0.0.1 -storetype PKCS12 -storepass:file",
         password,
@@ -52,7 +52,7 @@ final class Certificates {
     return secret;
   }
 
-  private static void keytool(String options, Object... paths)
+  private static void runKeytool(String options, Object... paths)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());

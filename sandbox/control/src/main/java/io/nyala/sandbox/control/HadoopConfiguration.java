@@ -31,10 +31,10 @@ final class HadoopConfiguration {
   }
 
   /** Writes the same files with additional keys in {@code hdfs-site.xml}. */
-  void writeClient(Path directory, Map<String, String> more) throws IOException {
+  void writeClient(Path directory, Map<String, String> hdfsOverrides) throws IOException {
     coreSite().write(directory.resolve("core-site.xml"));
     ConfigurationFile hdfs = hdfsSite();
-    more.forEach(hdfs::set);
+    hdfsOverrides.forEach(hdfs::set);
     hdfs.write(directory.resolve("hdfs-site.xml"));
     hiveSite().write(directory.resolve("hive-site.xml"));
   }

@@ -66,16 +66,17 @@ public final class HdfsControl {
    * Waits until a NameNode is active and returns its role. If {@code excludedRole} is present,
    * waits until a different NameNode is active.
    */
-  public String awaitActive(Optional<String> not, Duration limit)
+  public String awaitActive(Optional<String> excludedRole, Duration timeout)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
-      Optional<String> active = activeNameNode().filter(role -> !Optional.of(role).equals(not));
+      Optional<String> active =
+          activeNameNode().filter(role -> !Optional.of(role).equals(excludedRole));
       if (active.isPresent()) {
         return active.get();
       }
       if (System.nanoTime() > deadline) {
-        throw new IOException("No NameNode became active within " + limit.toSeconds() + " s");
+        throw new IOException("No NameNode became active within " + timeout.toSeconds() + " s");
       }
       Thread.sleep(50);
     }
@@ -102,10 +103,10 @@ public final class HdfsControl {
   }
 
   private Map<String, String> request(ManagedProcess process, String command) throws IOException {
-    String announced =
+    String readyMessage =
         process.readyMessage().orElseThrow(() -> new IOException(process.name() + " is not ready"));
     String address =
-        new ObjectMapper().readTree(announced).path("endpoints").path("control").asText();
+        new ObjectMapper().readTree(readyMessage).path("endpoints").path("control").asText();
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     try (Socket socket = new Socket()) {
       socket.connect(

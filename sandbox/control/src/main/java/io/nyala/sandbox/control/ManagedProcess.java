@@ -135,15 +135,15 @@ public final class ManagedProcess {
    * Waits until the process is ready. Throws with the end of the process's output if it exits early
    * or is not ready in time.
    */
-  void awaitReady(Duration limit) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
+  void awaitReady(Duration timeout) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (readyMessage().isEmpty()) {
       if (!isRunning()) {
         throw new IOException(name + " ended during its start\n" + outputTail());
       }
       if (System.nanoTime() > deadline) {
         throw new IOException(
-            name + " is not ready after " + limit.toSeconds() + " s\n" + outputTail());
+            name + " is not ready after " + timeout.toSeconds() + " s\n" + outputTail());
       }
       Thread.sleep(50);
     }
@@ -170,13 +170,13 @@ public final class ManagedProcess {
    * Asks the process to stop, and kills it if it has not exited in time. Also removes its pid file,
    * ready file and temporary directory.
    */
-  public void stop(Duration limit) throws IOException, InterruptedException {
+  public void stop(Duration timeout) throws IOException, InterruptedException {
     Optional<ProcessHandle> running = handle();
     if (running.isPresent()) {
       running.get().destroy();
-      if (!awaitExit(running.get(), limit)) {
+      if (!awaitExit(running.get(), timeout)) {
         running.get().destroyForcibly();
-        awaitExit(running.get(), limit);
+        awaitExit(running.get(), timeout);
       }
     }
     Files.deleteIfExists(layout.readyFile(name));
@@ -190,8 +190,8 @@ public final class ManagedProcess {
    */
   private static Path deleteRecursively(Path directory) throws IOException {
     if (Files.exists(directory)) {
-      try (Stream<Path> below = Files.walk(directory)) {
-        for (Path path : below.sorted(Comparator.reverseOrder()).toList()) {
+      try (Stream<Path> paths = Files.walk(directory)) {
+        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
           Files.deleteIfExists(path);
         }
       }
@@ -211,10 +211,10 @@ public final class ManagedProcess {
     }
   }
 
-  private static boolean awaitExit(ProcessHandle handle, Duration limit)
+  private static boolean awaitExit(ProcessHandle handle, Duration timeout)
       throws InterruptedException {
     try {
-      handle.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      handle.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;

@@ -41,17 +41,18 @@ final class Processes {
   List<ProcessSpecification> storageProcesses(SandboxLayout layout) {
     List<ProcessSpecification> storage = new ArrayList<>();
     if (options.nameNodeProcesses()) {
-      storage.add(hdfs(layout, "hdfs", INFRASTRUCTURE_ROLES + "," + DATA_NODES, "768m"));
-      storage.add(hdfs(layout, "namenode1", "namenode1,zkfc1", "256m"));
-      storage.add(hdfs(layout, "namenode2", "namenode2,zkfc2", "256m"));
+      storage.add(hdfsProcess(layout, "hdfs", INFRASTRUCTURE_ROLES + "," + DATA_NODES, "768m"));
+      storage.add(hdfsProcess(layout, "namenode1", "namenode1,zkfc1", "256m"));
+      storage.add(hdfsProcess(layout, "namenode2", "namenode2,zkfc2", "256m"));
     } else {
       storage.add(
-          hdfs(layout, "hdfs", INFRASTRUCTURE_ROLES + "," + NAME_NODES + "," + DATA_NODES, "1g"));
+          hdfsProcess(
+              layout, "hdfs", INFRASTRUCTURE_ROLES + "," + NAME_NODES + "," + DATA_NODES, "1g"));
     }
     return storage;
   }
 
-  private static ProcessSpecification hdfs(
+  private static ProcessSpecification hdfsProcess(
       SandboxLayout layout, String name, String roles, String heap) {
     return new ProcessSpecification(
         name,

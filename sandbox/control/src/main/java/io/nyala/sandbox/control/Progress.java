@@ -10,11 +10,11 @@ public interface Progress {
   /**
    * Called when a step has succeeded.
    *
-   * @param what description of the step
-   * @param took duration of the step
+   * @param step description of the step
+   * @param duration duration of the step
    */
-  void onStepDone(String what, Duration took);
+  void onStepDone(String step, Duration duration);
 
   /** Ignores all steps. */
-  Progress SILENT = (what, took) -> {};
+  Progress SILENT = (step, duration) -> {};
 }

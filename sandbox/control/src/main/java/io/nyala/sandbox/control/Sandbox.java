@@ -241,13 +241,13 @@ public final class Sandbox {
    * are kept. Returns the names of the processes that were running.
    */
   public List<String> stop() throws IOException, InterruptedException {
-    List<String> ran = new ArrayList<>();
+    List<String> stoppedNames = new ArrayList<>();
     for (List<String> names : Processes.STOP_ORDER) {
       List<Callable<Void>> stops = new ArrayList<>();
       for (String name : names) {
         ManagedProcess process = process(name);
         if (process.isRunning()) {
-          ran.add(name);
+          stoppedNames.add(name);
         }
         stops.add(
             () -> {
@@ -257,7 +257,7 @@ public final class Sandbox {
       }
       runInParallel(stops);
     }
-    return ran;
+    return stoppedNames;
   }
 
   /** Waits until all processes of this sandbox have exited, also if another launcher stops them. */

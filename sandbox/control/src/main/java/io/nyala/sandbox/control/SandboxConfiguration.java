@@ -145,7 +145,7 @@ final class SandboxConfiguration {
         .write(directory.resolve("metastore-site.xml"));
   }
 
-  private ConfigurationFile site(String process, String service) {
+  private ConfigurationFile commonSiteKeys(String process, String service) {
     return new ConfigurationFile()
         .set("nyala.kerberos.principal", SandboxPrincipals.of(service))
         .set("nyala.kerberos.keytab", layout.keytab(service))
@@ -158,7 +158,7 @@ final class SandboxConfiguration {
   private void writePolicyAdmin() throws IOException {
     writeSite(
         "policy-admin",
-        site("policy-admin", "nyala")
+        commonSiteKeys("policy-admin", "nyala")
             .set("nyala.policy.admin.port", ports.get("policy-admin.http"))
             .set("nyala.policy.admin.administrators", SandboxPrincipals.ADMINISTRATOR)
             .set("nyala.policy.admin.engines", SandboxPrincipals.of("nyala"))
@@ -173,7 +173,7 @@ final class SandboxConfiguration {
   private void writeCoordinator() throws IOException {
     writeSite(
         "coordinator",
-        cluster(site("coordinator", "nyala"))
+        withClusterKeys(commonSiteKeys("coordinator", "nyala"))
             .set("nyala.thrift.port", ports.get("coordinator.thrift"))
             .set("nyala.http.port", ports.get("coordinator.http"))
             .set("nyala.compaction.threads", "1")
@@ -184,7 +184,7 @@ final class SandboxConfiguration {
   private void writeExecutor(String process, String service, String host, String rack)
       throws IOException {
     ConfigurationFile site =
-        cluster(site(process, service))
+        withClusterKeys(commonSiteKeys(process, service))
             .set("nyala.internal.port", ports.get(process + ".internal"))
             .set("nyala.executor.host", host)
             .set("nyala.executor.rack", rack);
@@ -200,7 +200,7 @@ final class SandboxConfiguration {
     hadoop.writeClient(layout.configuration(process), hadoopSettings);
   }
 
-  private ConfigurationFile cluster(ConfigurationFile site) {
+  private ConfigurationFile withClusterKeys(ConfigurationFile site) {
     return site.set("nyala.security.decision.key.file", layout.decisionKey())
         // A sandbox has no data to protect from other users, and its machine has only one user.
         .set("nyala.udf.same.os.user", "true")

@@ -37,9 +37,9 @@ public record SandboxOptions(
       throw new IllegalArgumentException(
           "Heap '" + executorHeap + "' is not a size such as 512m or 4g");
     }
-    Set<String> wanted = new TreeSet<>(services);
-    wanted.add("hdfs");
-    services = Set.copyOf(wanted);
+    Set<String> requestedServices = new TreeSet<>(services);
+    requestedServices.add("hdfs");
+    services = Set.copyOf(requestedServices);
     executorSettings = Map.copyOf(executorSettings);
   }
 

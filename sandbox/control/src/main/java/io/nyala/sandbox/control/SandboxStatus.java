@@ -85,7 +85,7 @@ public record SandboxStatus(
    */
   public static SandboxStatus of(Sandbox sandbox) throws IOException {
     SandboxLayout layout = sandbox.layout();
-    boolean known = Files.exists(layout.portsFile());
+    boolean hasPorts = Files.exists(layout.portsFile());
     List<ProcessStatus> processes = new ArrayList<>();
     for (String name : Processes.NAMES) {
       if (Files.exists(layout.log(name, "out"))) {
@@ -100,9 +100,9 @@ public record SandboxStatus(
         layout.clientConfiguration().toString(),
         processes,
         sandbox.hdfs().states(),
-        known ? sandbox.endpoints() : Map.of(),
-        known ? sandbox.jdbcUrl("nyala", "default") : "",
-        known ? sandbox.jdbcUrl("hive2", "default") : "",
+        hasPorts ? sandbox.endpoints() : Map.of(),
+        hasPorts ? sandbox.jdbcUrl("nyala", "default") : "",
+        hasPorts ? sandbox.jdbcUrl("hive2", "default") : "",
         SandboxPrincipals.of("nyala"),
         SandboxPrincipals.USERS.stream().map(user -> status(layout, user)).toList());
   }

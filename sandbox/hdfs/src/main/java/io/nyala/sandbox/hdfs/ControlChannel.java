@@ -58,7 +58,8 @@ final class ControlChannel implements AutoCloseable {
             new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
         String request = in.readLine();
         PrintWriter out = new PrintWriter(connection.getOutputStream(), true, UTF_8);
-        out.println(request == null ? "ERROR empty request" : answer(request.trim().split(" +")));
+        out.println(
+            request == null ? "ERROR empty request" : handleRequest(request.trim().split(" +")));
       } catch (IOException e) {
         if (!socket.isClosed()) {
           LOG.warn("Control request failed: {}", e.toString());
@@ -67,7 +68,7 @@ final class ControlChannel implements AutoCloseable {
     }
   }
 
-  private String answer(String[] words) {
+  private String handleRequest(String[] words) {
     if (!MessageDigest.isEqual(token, words[0].getBytes(UTF_8))) {
       return "ERROR wrong token";
     }
@@ -75,27 +76,27 @@ final class ControlChannel implements AutoCloseable {
     try {
       switch (command) {
         case "status" -> {}
-        case "stop" -> daemons.stopOne(role(words));
-        case "start" -> daemons.startOne(role(words));
+        case "stop" -> daemons.stopOne(parseRole(words));
+        case "start" -> daemons.startOne(parseRole(words));
         default ->
             throw new IllegalArgumentException(
                 "Unknown command '" + command + "': use status, stop <role> or start <role>");
       }
-      return "OK" + describe();
+      return "OK" + describeStates();
     } catch (Exception e) {
       LOG.warn("Control command {} failed", command, e);
       return "ERROR " + String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
     }
   }
 
-  private static DaemonRole role(String[] words) {
+  private static DaemonRole parseRole(String[] words) {
     if (words.length < 3) {
       throw new IllegalArgumentException("A role is missing: " + words[1] + " <role>");
     }
     return DaemonRole.parse(words[2]).get(0);
   }
 
-  private String describe() {
+  private String describeStates() {
     StringBuilder text = new StringBuilder();
     for (Map.Entry<String, String> state : daemons.states().entrySet()) {
       text.append(' ').append(state.getKey()).append('=').append(state.getValue());

@@ -38,11 +38,11 @@ final class FileSystemLayout {
 
   private FileSystemLayout() {}
 
-  static void prepare(Configuration conf, int dataNodes, Duration limit)
+  static void prepare(Configuration conf, int dataNodes, Duration timeout)
       throws IOException, InterruptedException {
     URI root = FileSystem.getDefaultUri(conf);
     try (DistributedFileSystem files = (DistributedFileSystem) FileSystem.newInstance(root, conf)) {
-      awaitWritable(files, dataNodes, System.nanoTime() + limit.toNanos());
+      awaitWritable(files, dataNodes, System.nanoTime() + timeout.toNanos());
       for (Directory directory : DIRECTORIES) {
         Path path = new Path(directory.path());
         if (!files.exists(path)) {

@@ -29,7 +29,7 @@ public final class HdfsMain {
   /** Usage: {@code --conf <directory> --roles <role>,... [--name <process name>]}. */
   public static void main(String[] arguments) {
     try {
-      Map<String, String> options = options(arguments);
+      Map<String, String> options = parseOptions(arguments);
       run(
           new SandboxFile(Path.of(options.get("--conf"))),
           DaemonRole.parse(options.get("--roles")),
@@ -41,7 +41,7 @@ public final class HdfsMain {
     }
   }
 
-  private static Map<String, String> options(String[] arguments) {
+  private static Map<String, String> parseOptions(String[] arguments) {
     Map<String, String> options = new HashMap<>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       options.put(arguments[i], arguments[i + 1]);
@@ -55,10 +55,10 @@ public final class HdfsMain {
 
   private static void run(SandboxFile sandbox, List<DaemonRole> roles, String name)
       throws Exception {
-    boolean shared =
+    boolean hostsSeveralNameNodes =
         roles.stream().filter(role -> role.kind() == DaemonRole.Kind.NAMENODE).count() > 1;
     DefaultMetricsSystem.setMiniClusterMode(true);
-    if (shared) {
+    if (hostsSeveralNameNodes) {
       // If a NameNode exits because of an error, the other roles of this JVM must continue to
       // run.
       ExitUtil.disableSystemExit();

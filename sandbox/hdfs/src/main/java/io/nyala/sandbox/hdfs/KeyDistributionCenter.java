@@ -48,7 +48,7 @@ final class KeyDistributionCenter implements Daemon {
     server.getKdcConfig().setString(KdcConfigKey.ENCRYPTION_TYPES, ENCRYPTION_TYPES);
     server.getKdcConfig().setInt(KdcConfigKey.MINIMUM_TICKET_LIFETIME, SHORTEST_LIFETIME_SECONDS);
     server.init();
-    servePrincipals(server, sandbox, directory.resolve("secrets.properties"));
+    registerPrincipals(server, sandbox, directory.resolve("secrets.properties"));
     server.start();
     if (krb5 != null) {
       // Restore the property, because Kerby has pointed it to its own generated file.
@@ -57,7 +57,8 @@ final class KeyDistributionCenter implements Daemon {
     return new KeyDistributionCenter(server);
   }
 
-  private static void servePrincipals(SimpleKdcServer server, SandboxFile sandbox, Path secretsFile)
+  private static void registerPrincipals(
+      SimpleKdcServer server, SandboxFile sandbox, Path secretsFile)
       throws KrbException, IOException {
     Properties secrets = new Properties();
     if (Files.exists(secretsFile)) {
@@ -77,7 +78,7 @@ final class KeyDistributionCenter implements Daemon {
       }
     }
     if (changed) {
-      createPrivate(secretsFile);
+      createPrivateFile(secretsFile);
       try (Writer writer = Files.newBufferedWriter(secretsFile)) {
         secrets.store(writer, "What the keys of the sandbox's principals are derived from");
       }
@@ -86,7 +87,7 @@ final class KeyDistributionCenter implements Daemon {
     for (ServedPrincipal principal : sandbox.principals()) {
       kadmin.addPrincipal(principal.name(), secrets.getProperty(principal.name()));
       if (Files.notExists(principal.keytab())) {
-        createPrivate(principal.keytab());
+        createPrivateFile(principal.keytab());
         Files.delete(principal.keytab());
         kadmin.exportKeytab(principal.keytab().toFile(), principal.name());
         Files.setPosixFilePermissions(
@@ -95,7 +96,7 @@ final class KeyDistributionCenter implements Daemon {
     }
   }
 
-  private static void createPrivate(Path file) throws IOException {
+  private static void createPrivateFile(Path file) throws IOException {
     Files.createDirectories(file.toAbsolutePath().getParent());
     if (Files.notExists(file)) {
       Files.createFile(

@@ -16,13 +16,13 @@ final class PortWaiter {
 
   private PortWaiter() {}
 
-  static void awaitOpen(String what, int port, Duration limit)
+  static void awaitOpen(String serviceName, int port, Duration timeout)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!isOpen(port)) {
       if (System.nanoTime() > deadline) {
         throw new IOException(
-            what + " did not open port " + port + " within " + limit.toSeconds() + " s");
+            serviceName + " did not open port " + port + " within " + timeout.toSeconds() + " s");
       }
       Thread.sleep(RETRY_MILLIS);
     }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BackgroundTasks {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
-  private static final String DELAY = "nyala.sandbox.metastore.tasks.delay";
+  private static final String DELAY_KEY = "nyala.sandbox.metastore.tasks.delay";
   private static final long DEFAULT_DELAY_SECONDS = 30;
 
   /**
@@ -69,7 +69,7 @@ final class BackgroundTasks {
    * HiveConf. With the default JDBC properties they would open a different database, and the
    * metastore would close and reopen its connection pools at each run of these tasks.
    */
-  private static Configuration pinned(Configuration conf) {
+  private static Configuration withExplicitValues(Configuration conf) {
     Configuration pinned = new Configuration(conf);
     conf.forEach(entry -> pinned.set(entry.getKey(), entry.getValue()));
     for (ConfVars key : MetastoreConf.dataNucleusAndJdoConfs) {
@@ -80,9 +80,9 @@ final class BackgroundTasks {
 
   /** Returns at once, and starts the tasks after a delay. */
   static void startLater(Configuration conf) {
-    long delay = conf.getTimeDuration(DELAY, DEFAULT_DELAY_SECONDS, TimeUnit.SECONDS);
+    long delay = conf.getTimeDuration(DELAY_KEY, DEFAULT_DELAY_SECONDS, TimeUnit.SECONDS);
     CompletableFuture.delayedExecutor(delay, TimeUnit.SECONDS, BackgroundTasks::inNewThread)
-        .execute(() -> start(pinned(conf)));
+        .execute(() -> start(withExplicitValues(conf)));
   }
 
   private static void inNewThread(Runnable task) {

@@ -187,7 +187,7 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
   @Override
   public void onUpdatePartitionColumnStat(UpdatePartitionColumnStatEvent event)
       throws MetaException {
-    store(event).addNotificationEvent(entry(event));
+    store(event).addNotificationEvent(createEntry(event));
   }
 
   /**
@@ -200,7 +200,7 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
       throws MetaException {
     List<NotificationEvent> entries = new ArrayList<>();
     for (int i = 0; i < batch.getNumEntries(); i++) {
-      entries.add(entry(batch.getPartColStatEvent(i)));
+      entries.add(createEntry(batch.getPartColStatEvent(i)));
     }
     try {
       NotificationRows.insert(connection, entries);
@@ -212,9 +212,9 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
     }
   }
 
-  private NotificationEvent entry(UpdatePartitionColumnStatEvent event) {
+  private NotificationEvent createEntry(UpdatePartitionColumnStatEvent event) {
     ColumnStatisticsDesc columns = event.getPartColStats().getStatsDesc();
-    return entry(
+    return createEntry(
         EventType.UPDATE_PARTITION_COLUMN_STAT,
         columns.getCatName(),
         columns.getDbName(),
@@ -252,10 +252,10 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
       @org.jspecify.annotations.Nullable String table,
       EventMessage message)
       throws MetaException {
-    store(event).addNotificationEvent(entry(type, catalog, database, table, message));
+    store(event).addNotificationEvent(createEntry(type, catalog, database, table, message));
   }
 
-  private NotificationEvent entry(
+  private NotificationEvent createEntry(
       EventType type,
       String catalog,
       String database,

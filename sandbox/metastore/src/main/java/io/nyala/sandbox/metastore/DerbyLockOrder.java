@@ -17,7 +17,7 @@ import org.apache.hadoop.hive.metastore.api.MetaException;
  */
 public final class DerbyLockOrder extends RetryingHMSHandler {
   /** The calls that lock rows of transactions without holding the in-memory lock. */
-  private static final Set<String> CALLS = Set.of("check_lock", "heartbeat");
+  private static final Set<String> ROW_LOCKING_CALLS = Set.of("check_lock", "heartbeat");
 
   public DerbyLockOrder(Configuration conf, IHMSHandler handler, boolean local)
       throws MetaException {
@@ -26,7 +26,7 @@ public final class DerbyLockOrder extends RetryingHMSHandler {
 
   @Override
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-    if (!CALLS.contains(method.getName())) {
+    if (!ROW_LOCKING_CALLS.contains(method.getName())) {
       return super.invoke(proxy, method, arguments);
     }
     DatabaseProduct derby =

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetastoreMain {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreMain.class);
-  private static final String DATABASE = "databaseName=";
-  private static final Duration PORT_LIMIT = Duration.ofMinutes(5);
+  private static final String DATABASE_NAME_PREFIX = "databaseName=";
+  private static final Duration PORT_TIMEOUT = Duration.ofMinutes(5);
 
   private MetastoreMain() {}
 
@@ -60,7 +60,7 @@ public final class MetastoreMain {
     Thread server = new Thread(() -> serve(port, conf, serving), "metastore");
     server.start();
     awaitPort(port, serving);
-    askOnce(conf);
+    verifyServerResponds(conf);
     new ReadyFile("metastore", Map.of("thrift", "thrift://localhost:" + port)).announce(System.out);
     BackgroundTasks.startLater(conf);
     serving.get();
@@ -99,7 +99,10 @@ public final class MetastoreMain {
   }
 
   private static void prepareDatabase(String url) throws Exception {
-    Path database = Path.of(url.substring(url.indexOf(DATABASE) + DATABASE.length()).split(";")[0]);
+    Path database =
+        Path.of(
+            url.substring(url.indexOf(DATABASE_NAME_PREFIX) + DATABASE_NAME_PREFIX.length())
+                .split(";")[0]);
     Files.createDirectories(database.getParent());
     System.setProperty("derby.stream.error.file", database.resolveSibling("derby.log").toString());
     // Check for deadlocks after 2 seconds instead of Derby's default of 20.
@@ -122,7 +125,7 @@ public final class MetastoreMain {
    * Sends one request over SASL that reads from Derby. The open port alone does not prove that the
    * server works.
    */
-  private static void askOnce(Configuration conf) throws TException {
+  private static void verifyServerResponds(Configuration conf) throws TException {
     try (HiveMetaStoreClient client = new HiveMetaStoreClient(conf)) {
       LOG.info("Serving {} databases", client.getAllDatabases().size());
     }
@@ -130,7 +133,7 @@ public final class MetastoreMain {
 
   private static void awaitPort(int port, CompletableFuture<Void> serving)
       throws IOException, InterruptedException, ExecutionException {
-    long deadline = System.nanoTime() + PORT_LIMIT.toNanos();
+    long deadline = System.nanoTime() + PORT_TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       if (serving.isDone()) {
         serving.get();

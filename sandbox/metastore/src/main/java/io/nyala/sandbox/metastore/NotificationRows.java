@@ -13,10 +13,11 @@ import org.apache.hadoop.hive.metastore.api.NotificationEvent;
  * the metastore's own store.
  */
 final class NotificationRows {
-  private static final String KEYS =
+  private static final String ROW_ID_SEQUENCE =
       "\"APP\".\"SEQUENCE_TABLE\" where \"SEQUENCE_NAME\" ="
           + " 'org.apache.hadoop.hive.metastore.model.MNotificationLog'";
-  private static final String EVENTS = "\"APP\".\"NOTIFICATION_SEQUENCE\" where \"NNI_ID\" = 1";
+  private static final String EVENT_ID_SEQUENCE =
+      "\"APP\".\"NOTIFICATION_SEQUENCE\" where \"NNI_ID\" = 1";
 
   private NotificationRows() {}
 
@@ -25,8 +26,8 @@ final class NotificationRows {
    * until it ends.
    */
   static void insert(Connection connection, List<NotificationEvent> events) throws SQLException {
-    long event = reserve(connection, EVENTS, "\"NEXT_EVENT_ID\"", events.size());
-    long key = reserve(connection, KEYS, "\"NEXT_VAL\"", events.size());
+    long event = reserve(connection, EVENT_ID_SEQUENCE, "\"NEXT_EVENT_ID\"", events.size());
+    long key = reserve(connection, ROW_ID_SEQUENCE, "\"NEXT_VAL\"", events.size());
     try (PreparedStatement insert =
         connection.prepareStatement(
             "insert into \"APP\".\"NOTIFICATION_LOG\" (\"NL_ID\", \"EVENT_ID\", \"EVENT_TIME\","

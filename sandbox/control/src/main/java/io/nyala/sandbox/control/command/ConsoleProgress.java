@@ -13,7 +13,7 @@ final class ConsoleProgress implements Progress {
   }
 
   @Override
-  public synchronized void onStepDone(String what, Duration took) {
-    out.printf("  %-44s %6.1f s%n", what, took.toMillis() / 1000.0);
+  public synchronized void onStepDone(String step, Duration duration) {
+    out.printf("  %-44s %6.1f s%n", step, duration.toMillis() / 1000.0);
   }
 }

@@ -31,7 +31,7 @@ final class QuickstartCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       description = "Return after the tour and leave the sandbox running in the background.")
-  private boolean keep;
+  private boolean keepRunning;
 
   @Override
   public Integer call() throws Exception {
@@ -42,12 +42,12 @@ final class QuickstartCommand implements Callable<Integer> {
     sandbox.start(SandboxOptions.allServices(), progress);
     System.out.println("Loading sample data, TPC-H at scale " + scale);
     new SampleData(sandbox).load(scale, progress);
-    boolean good = noTour || new GuidedTour(sandbox, System.out).run();
+    boolean tourSucceeded = noTour || new GuidedTour(sandbox, System.out).run();
     StatusPage.print(SandboxStatus.of(sandbox), System.out);
-    if (keep) {
+    if (keepRunning) {
       Runtime.getRuntime().removeShutdownHook(hook);
       System.out.println("The sandbox runs in the background; bin/nyala sandbox stop ends it.");
-      return good ? 0 : 1;
+      return tourSucceeded ? 0 : 1;
     }
     System.out.println("Press Ctrl-C to stop the sandbox; its data stays.");
     sandbox.awaitEnd();

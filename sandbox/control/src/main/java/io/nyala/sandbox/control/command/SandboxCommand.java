@@ -86,10 +86,10 @@ final class SandboxCommand implements Runnable {
               nameNodeProcesses,
               executorHeap,
               executorSettings);
-      Thread abandon = Interruption.stopOnInterrupt(sandbox);
+      Thread shutdownHook = Interruption.stopOnInterrupt(sandbox);
       System.out.println("Starting the sandbox in " + sandbox.layout().root());
       sandbox.start(options, new ConsoleProgress(System.out));
-      Runtime.getRuntime().removeShutdownHook(abandon);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
       StatusPage.print(SandboxStatus.of(sandbox), System.out);
       return 0;
     }

@@ -28,16 +28,16 @@ public final class GuidedTour {
   /** Runs all steps. Returns whether every result was as expected. */
   public boolean run() throws IOException, InterruptedException, SQLException {
     printer.heading("1. The administrator sees everything");
-    visit(SandboxPrincipals.ADMINISTRATOR, this::showAdministrator);
+    runAs(SandboxPrincipals.ADMINISTRATOR, this::showAdministrator);
     printer.heading("2. The analyst sees only what policies allow");
-    visit(SandboxPrincipals.ANALYST, this::showAnalyst);
+    runAs(SandboxPrincipals.ANALYST, this::showAnalyst);
     printer.heading("3. The auditor may read everything and write nothing");
-    visit(SandboxPrincipals.AUDITOR, this::showAuditor);
+    runAs(SandboxPrincipals.AUDITOR, this::showAuditor);
     printer.heading("4. Queries skip data, and read close to it");
-    visit(SandboxPrincipals.ETL, this::showPruning);
+    runAs(SandboxPrincipals.ETL, this::showPruning);
     printer.heading("5. The active NameNode stops while queries and INSERTs run");
-    if (!new FailoverStop(sandbox, printer)
-        .run(KerberosUser.login(sandbox, FailoverStop.ACCOUNT))) {
+    if (!new FailoverStep(sandbox, printer)
+        .run(KerberosUser.login(sandbox, FailoverStep.ACCOUNT))) {
       unexpectedResults++;
     }
     printer.heading("Next steps");
@@ -50,20 +50,20 @@ public final class GuidedTour {
   }
 
   private interface Step {
-    void show(TourUser visitor);
+    void show(TourUser user);
   }
 
-  private void visit(String name, Step stop) throws IOException, SQLException {
-    try (TourUser visitor = new TourUser(KerberosUser.login(sandbox, name), "default", printer)) {
-      stop.show(visitor);
-      unexpectedResults += visitor.unexpectedResults();
+  private void runAs(String name, Step step) throws IOException, SQLException {
+    try (TourUser user = new TourUser(KerberosUser.login(sandbox, name), "default", printer)) {
+      step.show(user);
+      unexpectedResults += user.unexpectedResults();
     }
   }
 
-  private void showAdministrator(TourUser visitor) {
-    visitor.runAllowed("All databases:", "SHOW DATABASES");
-    visitor.runAllowed("The tables of the database travel:", "SHOW TABLES IN travel");
-    visitor.runAllowed(
+  private void showAdministrator(TourUser user) {
+    user.runAllowed("All databases:", "SHOW DATABASES");
+    user.runAllowed("The tables of the database travel:", "SHOW TABLES IN travel");
+    user.runAllowed(
         "The airports with the longest delays:",
         """
         SELECT f.origin, a.city, COUNT(*) AS flights, ROUND(AVG(f.delay), 1) AS delay
@@ -72,50 +72,48 @@ public final class GuidedTour {
         ORDER BY delay DESC LIMIT 5""");
   }
 
-  private void showAnalyst(TourUser visitor) {
-    visitor.runAllowed(
+  private void showAnalyst(TourUser user) {
+    user.runAllowed(
         "A row filter shows the analyst only flights from Texas. It uses a column and a"
             + " table that the analyst may not read:",
         """
         SELECT month, COUNT(*) AS flights, ROUND(AVG(delay), 1) AS delay
         FROM travel.flights GROUP BY month ORDER BY month""");
-    visitor.runDenied(
-        "The column that the filter uses:", "SELECT origin FROM travel.flights LIMIT 1");
-    visitor.runDenied("The table that the filter uses:", "SELECT COUNT(*) FROM travel.airports");
-    visitor.runDenied("The raw text of flights:", "SELECT COUNT(*) FROM travel.flights_text");
-    visitor.runDenied(
+    user.runDenied("The column that the filter uses:", "SELECT origin FROM travel.flights LIMIT 1");
+    user.runDenied("The table that the filter uses:", "SELECT COUNT(*) FROM travel.airports");
+    user.runDenied("The raw text of flights:", "SELECT COUNT(*) FROM travel.flights_text");
+    user.runDenied(
         "The error for a table that does not exist is the same:",
         "SELECT COUNT(*) FROM travel.nothing");
-    visitor.runAllowed(
+    user.runAllowed(
         "Costs are masked, also in conditions. Repair costs are NULL, and each digit of"
             + " the total is a 1:",
         """
         SELECT wildlife_species, damage, cost_repair, cost_total
         FROM travel.strikes WHERE cost_total > 1000 LIMIT 5""");
-    visitor.runAllowed(
-        "SHOW lists only tables that the analyst may read:", "SHOW TABLES IN travel");
+    user.runAllowed("SHOW lists only tables that the analyst may read:", "SHOW TABLES IN travel");
   }
 
-  private void showAuditor(TourUser visitor) {
-    visitor.runAllowed(
+  private void showAuditor(TourUser user) {
+    user.runAllowed(
         "All flights:",
         "SELECT month, COUNT(*) AS flights FROM travel.flights GROUP BY month ORDER BY month");
-    visitor.runAllowed(
+    user.runAllowed(
         "Costs without masks:",
         """
         SELECT wildlife_species, COUNT(*) AS strikes, SUM(cost_total) AS cost
         FROM travel.strikes GROUP BY wildlife_species ORDER BY cost DESC LIMIT 5""");
-    visitor.runDenied(
+    user.runDenied(
         "The auditor may not write:",
         "INSERT INTO travel.flights PARTITION (month = 1) SELECT flight_time, delay, distance, origin, destination FROM travel.flights WHERE month = 2");
   }
 
-  private void showPruning(TourUser visitor) {
-    visitor.runAllowed(
+  private void showPruning(TourUser user) {
+    user.runAllowed(
         "Flights are partitioned by month and bucketed by origin. The plan shows which"
             + " partitions and buckets are read:",
         "EXPLAIN " + PRUNED_QUERY);
-    visitor.runAndReport(
+    user.runAndReport(
         "The query reads one of three partitions, and one of its eight buckets:",
         PRUNED_QUERY,
         report ->
@@ -124,20 +122,20 @@ public final class GuidedTour {
                 && report.scan("travel.flights").buckets() == 1
                 && report.scan("travel.flights").bucketsTotal() == 8
                 && report.scan("travel.flights").filesLeftOut() > 0);
-    visitor.requireSameResult(
+    user.requireSameResult(
         "The same count over the raw text must read all of it:",
         PRUNED_QUERY,
         """
         SELECT COUNT(*) FROM travel.flights_text
         WHERE SUBSTR(flight_date, 6, 2) = '02' AND origin = 'DFW'""");
-    visitor.runAndReport(
+    user.runAndReport(
         "Inside the files of lineitem, statistics show which row groups cannot match."
             + " They are skipped:",
         """
         SELECT COUNT(*) AS items, SUM(l_extendedprice) AS price
         FROM tpch.lineitem WHERE l_orderkey BETWEEN 1000 AND 1100""",
         report -> report.rowGroupsSkipped() > 0 && report.rowGroupsSkipped() < report.rowGroups());
-    visitor.runAndReport(
+    user.runAndReport(
         "The two executors run on dn1 in /rack1 and dn3 in /rack2. This table has eight"
             + " files with one replica each: four on dn1 and four on dn2, both in /rack1. The"
             + " executor on dn1 reads files on dn1 node-local and files on dn2 rack-local. The"

@@ -77,30 +77,30 @@ record ReadReport(
         scans.add(
             new Scan(
                 scan.group(1),
-                number(scan, 2),
-                number(scan, 3),
-                scan.group(4) == null ? 0 : number(scan, 4),
-                scan.group(5) == null ? 0 : number(scan, 5),
-                number(scan, 6),
-                number(scan, 7),
-                number(scan, 9)));
+                intGroup(scan, 2),
+                intGroup(scan, 3),
+                scan.group(4) == null ? 0 : intGroup(scan, 4),
+                scan.group(5) == null ? 0 : intGroup(scan, 5),
+                intGroup(scan, 6),
+                intGroup(scan, 7),
+                intGroup(scan, 9)));
       }
       Matcher run = SPLITS_LINE.matcher(line);
       if (run.find() && !scans.isEmpty()) {
         return Optional.of(
             new ReadReport(
                 scans,
-                number(run, 1),
-                number(run, 2),
-                number(run, 3),
-                number(run, 4),
-                number(run, 5)));
+                intGroup(run, 1),
+                intGroup(run, 2),
+                intGroup(run, 3),
+                intGroup(run, 4),
+                intGroup(run, 5)));
       }
     }
     return Optional.empty();
   }
 
-  private static int number(Matcher matcher, int group) {
+  private static int intGroup(Matcher matcher, int group) {
     return Integer.parseInt(matcher.group(group));
   }
 
@@ -130,15 +130,15 @@ record ReadReport(
     }
     lines.add(
         "reads: "
-            + share(nodeLocal, "node-local")
+            + formatShare(nodeLocal, "node-local")
             + ", "
-            + share(rackLocal, "rack-local")
+            + formatShare(rackLocal, "rack-local")
             + ", "
-            + share(offSwitch, "off-switch"));
+            + formatShare(offSwitch, "off-switch"));
     return lines;
   }
 
-  private String share(long part, String name) {
+  private String formatShare(long part, String name) {
     long percent = splits() == 0 ? 0 : Math.round(100.0 * part / splits());
     return String.format(Locale.ROOT, "%d %s (%d %%)", part, name, percent);
   }

@@ -22,37 +22,37 @@ final class TextTable {
   static List<String> of(ResultSet rows, int limit) throws SQLException {
     ResultSetMetaData columns = rows.getMetaData();
     if (columns.getColumnCount() == 1 && columns.getColumnLabel(1).equals("Explain")) {
-      return plan(rows);
+      return readPlanLines(rows);
     }
     int count = columns.getColumnCount();
     List<String[]> cells = new ArrayList<>();
     String[] labels = new String[count];
-    boolean[] numbers = new boolean[count];
+    boolean[] isNumericColumn = new boolean[count];
     for (int i = 0; i < count; i++) {
       labels[i] = columns.getColumnLabel(i + 1);
-      numbers[i] = isNumber(columns.getColumnType(i + 1));
+      isNumericColumn[i] = isNumber(columns.getColumnType(i + 1));
     }
     cells.add(labels);
-    long more = 0;
+    long omittedRows = 0;
     while (rows.next()) {
       if (cells.size() > limit) {
-        more++;
+        omittedRows++;
         continue;
       }
       String[] row = new String[count];
       for (int i = 0; i < count; i++) {
-        row[i] = cell(rows.getString(i + 1));
+        row[i] = formatCell(rows.getString(i + 1));
       }
       cells.add(row);
     }
-    List<String> lines = align(cells, numbers);
-    if (more > 0) {
-      lines.add("... and " + more + " more rows");
+    List<String> lines = align(cells, isNumericColumn);
+    if (omittedRows > 0) {
+      lines.add("... and " + omittedRows + " more rows");
     }
     return lines;
   }
 
-  private static List<String> plan(ResultSet rows) throws SQLException {
+  private static List<String> readPlanLines(ResultSet rows) throws SQLException {
     List<String> lines = new ArrayList<>();
     while (rows.next()) {
       lines.add(String.valueOf((Object) rows.getString(1)));
@@ -76,7 +76,7 @@ final class TextTable {
     };
   }
 
-  private static String cell(String value) {
+  private static String formatCell(String value) {
     if (value == null) {
       return "NULL";
     }
@@ -84,8 +84,8 @@ final class TextTable {
     return line.length() <= MAX_CELL_WIDTH ? line : line.substring(0, MAX_CELL_WIDTH - 3) + "...";
   }
 
-  private static List<String> align(List<String[]> cells, boolean[] numbers) {
-    int[] widths = new int[numbers.length];
+  private static List<String> align(List<String[]> cells, boolean[] isNumericColumn) {
+    int[] widths = new int[isNumericColumn.length];
     for (String[] row : cells) {
       for (int i = 0; i < widths.length; i++) {
         widths[i] = Math.max(widths[i], row[i].length());
@@ -96,7 +96,7 @@ final class TextTable {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < widths.length; i++) {
         String space = " ".repeat(widths[i] - row[i].length());
-        line.append(numbers[i] ? space + row[i] : row[i] + space).append(GAP);
+        line.append(isNumericColumn[i] ? space + row[i] : row[i] + space).append(GAP);
       }
       lines.add(line.toString().stripTrailing());
     }

@@ -52,24 +52,24 @@ final class TourPrinter {
     printWrapped("    ", "      ", text);
   }
 
-  private void printWrapped(String first, String others, String text) {
-    for (String line : wrap(first, others, text)) {
+  private void printWrapped(String firstPrefix, String continuationPrefix, String text) {
+    for (String line : wrap(firstPrefix, continuationPrefix, text)) {
       out.println(line);
     }
   }
 
   /**
-   * Wraps a text at spaces. {@code first} is the prefix of the first line, and {@code others} is
-   * the prefix of all other lines.
+   * Wraps a text at spaces. {@code firstPrefix} is the prefix of the first line, and {@code
+   * continuationPrefix} is the prefix of all other lines.
    */
-  static List<String> wrap(String first, String others, String text) {
+  static List<String> wrap(String firstPrefix, String continuationPrefix, String text) {
     List<String> lines = new ArrayList<>();
-    StringBuilder line = new StringBuilder(first);
+    StringBuilder line = new StringBuilder(firstPrefix);
     boolean empty = true;
     for (String word : text.stripTrailing().split(" ")) {
       if (!empty && line.length() + 1 + word.length() > LINE_WIDTH) {
         lines.add(line.toString());
-        line = new StringBuilder(others);
+        line = new StringBuilder(continuationPrefix);
         empty = true;
       }
       line.append(empty ? "" : " ").append(word);

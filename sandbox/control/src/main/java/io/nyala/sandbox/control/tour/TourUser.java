@@ -35,8 +35,8 @@ final class TourUser implements AutoCloseable {
   }
 
   /** Runs a statement that this user may run, and prints its rows and its duration. */
-  void runAllowed(String why, String sql) {
-    announce(why, sql);
+  void runAllowed(String explanation, String sql) {
+    announce(explanation, sql);
     tryPrint(sql);
   }
 
@@ -45,8 +45,8 @@ final class TourUser implements AutoCloseable {
    *
    * @param expected condition that the report must fulfil
    */
-  void runAndReport(String why, String sql, Predicate<ReadReport> expected) {
-    announce(why, sql);
+  void runAndReport(String explanation, String sql, Predicate<ReadReport> expected) {
+    announce(explanation, sql);
     if (!tryPrint(sql)) {
       return;
     }
@@ -62,8 +62,8 @@ final class TourUser implements AutoCloseable {
   }
 
   /** Runs a statement that must be denied, and prints the error. */
-  void runDenied(String why, String sql) {
-    announce(why, sql);
+  void runDenied(String explanation, String sql) {
+    announce(explanation, sql);
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
       reportUnexpected("was allowed, but must be denied");
@@ -81,14 +81,14 @@ final class TourUser implements AutoCloseable {
    * Prints the second of two count queries and its result. Counts it as unexpected if the two
    * results differ.
    */
-  void requireSameResult(String why, String sql, String other) {
-    announce(why, other);
+  void requireSameResult(String explanation, String sql, String otherSql) {
+    announce(explanation, otherSql);
     try {
-      long one = queryNumber(sql);
-      long two = queryNumber(other);
-      printer.remark(two + (one == two ? ", the same" : ""));
-      if (one != two) {
-        reportUnexpected("differs from the count " + one + " of the first query");
+      long firstCount = queryNumber(sql);
+      long secondCount = queryNumber(otherSql);
+      printer.remark(secondCount + (firstCount == secondCount ? ", the same" : ""));
+      if (firstCount != secondCount) {
+        reportUnexpected("differs from the count " + firstCount + " of the first query");
       }
     } catch (SQLException e) {
       reportUnexpected("failed: " + e.getMessage());
@@ -123,8 +123,8 @@ final class TourUser implements AutoCloseable {
     }
   }
 
-  private void announce(String why, String sql) {
-    printer.explain(why);
+  private void announce(String explanation, String sql) {
+    printer.explain(explanation);
     printer.statement(name, sql);
   }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * over many files and INSERTs run. The statements are repeated until another NameNode is active,
  * and all of them must return the right numbers.
  */
-final class FailoverStop {
+final class FailoverStep {
   /** The account that reads and writes in this step. */
   static final String ACCOUNT = SandboxPrincipals.ETL;
 
@@ -41,7 +41,7 @@ final class FailoverStop {
   private final Sandbox sandbox;
   private final TourPrinter printer;
 
-  FailoverStop(Sandbox sandbox, TourPrinter printer) {
+  FailoverStep(Sandbox sandbox, TourPrinter printer) {
     this.sandbox = sandbox;
     this.printer = printer;
   }
@@ -57,11 +57,11 @@ final class FailoverStop {
         TourUser writer = new TourUser(etl, "travel", printer)) {
       long begin = System.nanoTime();
       long expected = reader.queryNumber(QUERY);
-      double usual = secondsSince(begin);
+      double baselineSeconds = secondsSince(begin);
       long files = reader.report().map(ReadReport::files).orElse(0L);
       printer.explain("A query over " + files + " files runs repeatedly:");
       printer.statement(ACCOUNT, QUERY);
-      printer.remark(String.format(Locale.ROOT, "counts %d in %.2f s", expected, usual));
+      printer.remark(String.format(Locale.ROOT, "counts %d in %.2f s", expected, baselineSeconds));
       printer.explain("INSERTs run at the same time:");
       printer.statement(ACCOUNT, INSERT);
       long flights = reader.queryNumber("SELECT COUNT(*) FROM travel.flights");
@@ -88,13 +88,13 @@ final class FailoverStop {
       HdfsControl hdfs, String active, TourUser reader, TourUser writer, Expectation expected)
       throws IOException, InterruptedException, SQLException {
     ExecutorService threads = Executors.newFixedThreadPool(2);
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean failoverDone = new AtomicBoolean();
     try {
       Future<Runs> queries =
           threads.submit(
               () ->
                   repeat(
-                      over,
+                      failoverDone,
                       () -> {
                         long counted = reader.queryNumber(QUERY);
                         if (counted != expected.queryCount()) {
@@ -110,7 +110,7 @@ final class FailoverStop {
           threads.submit(
               () ->
                   repeat(
-                      over,
+                      failoverDone,
                       () -> {
                         writer.execute(INSERT);
                         return null;
@@ -121,28 +121,28 @@ final class FailoverStop {
       String next = hdfs.awaitActive(Optional.of(active), FAILOVER_TIMEOUT);
       printer.remark(
           String.format(Locale.ROOT, "%s is active after %.1f s", next, secondsSince(begin)));
-      over.set(true);
-      Runs read = queries.get();
-      Runs written = inserts.get();
-      long copied = writer.queryNumber(COUNT_COPY);
-      long wanted = written.count() * expected.rowsPerInsert();
+      failoverDone.set(true);
+      Runs queryRuns = queries.get();
+      Runs insertRuns = inserts.get();
+      long actualRows = writer.queryNumber(COUNT_COPY);
+      long expectedRows = insertRuns.count() * expected.rowsPerInsert();
       printer.remark(
           String.format(
               Locale.ROOT,
               "%d %s finished with the right number, the slowest in %.2f s",
-              read.count(),
-              read.count() == 1 ? "query" : "queries",
-              read.slowestSeconds()));
+              queryRuns.count(),
+              queryRuns.count() == 1 ? "query" : "queries",
+              queryRuns.slowestSeconds()));
       printer.remark(
           String.format(
               Locale.ROOT,
               "%d %s finished, the slowest in %.2f s: the table has %d rows, %d were written",
-              written.count(),
-              written.count() == 1 ? "INSERT" : "INSERTs",
-              written.slowestSeconds(),
-              copied,
-              wanted));
-      return copied == wanted;
+              insertRuns.count(),
+              insertRuns.count() == 1 ? "INSERT" : "INSERTs",
+              insertRuns.slowestSeconds(),
+              actualRows,
+              expectedRows));
+      return actualRows == expectedRows;
     } catch (ExecutionException e) {
       printer.remark("UNEXPECTED: " + e.getCause().getMessage());
       return false;
@@ -151,8 +151,9 @@ final class FailoverStop {
     }
   }
 
-  /** Runs a statement repeatedly until {@code over} becomes true, but at least once. */
-  private static Runs repeat(AtomicBoolean over, Callable<Void> statement) throws Exception {
+  /** Runs a statement repeatedly until {@code failoverDone} becomes true, but at least once. */
+  private static Runs repeat(AtomicBoolean failoverDone, Callable<Void> statement)
+      throws Exception {
     int count = 0;
     double slowest = 0;
     do {
@@ -160,7 +161,7 @@ final class FailoverStop {
       statement.call();
       slowest = Math.max(slowest, secondsSince(begin));
       count++;
-    } while (!over.get());
+    } while (!failoverDone.get());
     return new Runs(count, slowest);
   }
 
