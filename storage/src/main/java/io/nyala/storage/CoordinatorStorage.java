@@ -118,11 +118,12 @@ public final class CoordinatorStorage implements AutoCloseable {
                 hdfs,
                 new Path(log.directory(), "temporary"),
                 coordinator,
-                config.temporaryDirectory()));
+                config.impersonation().temporaryDirectory()));
     this.client =
         new MetastoreClient(MetastoreAddress.from(hadoop), config, temporary, systemTables);
     this.locks =
-        new MetastoreLocks(client, config.metastoreLocks(), user, coordinator, System::nanoTime);
+        new MetastoreLocks(
+            client, config.metastore().takesLocks(), user, coordinator, System::nanoTime);
     this.allTransactions = new MetastoreTransactions(client, user, coordinator);
     IcebergTables iceberg = new IcebergTables(hdfs, locations, config, pools.forHost(""));
     this.catalog =
@@ -134,7 +135,8 @@ public final class CoordinatorStorage implements AutoCloseable {
             log,
             new ReaderTransactions(client, user, coordinator),
             pools.forHost(""));
-    HdfsRefusals refusals = new HdfsRefusals(config.refusalPatienceMillis(), System::nanoTime);
+    HdfsRefusals refusals =
+        new HdfsRefusals(config.impersonation().refusalPatienceMillis(), System::nanoTime);
     this.dropped = new DeferredDeletions(hdfs, log, refusals);
     this.editor =
         new CatalogEditor(

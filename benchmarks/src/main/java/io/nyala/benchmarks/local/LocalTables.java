@@ -122,8 +122,8 @@ final class LocalTables {
     List<Split> splits = new ArrayList<>();
     for (Path file : files) {
       long length = Files.size(file);
-      for (long start = 0; start < length; start += config.splitTargetBytes()) {
-        long end = Math.min(length, start + config.splitTargetBytes());
+      for (long start = 0; start < length; start += config.read().splitTargetBytes()) {
+        long end = Math.min(length, start + config.read().splitTargetBytes());
         splits.add(split(splits.size(), file, start, end - start, format));
       }
     }

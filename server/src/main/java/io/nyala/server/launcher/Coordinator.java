@@ -179,7 +179,7 @@ public final class Coordinator implements AutoCloseable {
     storage
         .hdfs()
         .requireImpersonation(
-            StorageConfig.from(configuration).impersonationProbe(), startupTimeout);
+            StorageConfig.from(configuration).impersonation().probeUser(), startupTimeout);
     awaitPolicies(policies, startupTimeout);
     ExecutionServices execution =
         closeOnShutdown(ExecutionServices.open(configuration, login, keytab, startupTimeout));

@@ -139,24 +139,24 @@ public final class MetastoreCatalog implements AutoCloseable {
     this.rewritingViews =
         new RewritingViews(
             client,
-            TimeUnit.MILLISECONDS.toNanos(config.catalogFreshnessMillis()),
+            TimeUnit.MILLISECONDS.toNanos(config.catalogCache().metadataFreshnessMillis()),
             this::isFollowingEvents);
     this.listings =
         new TableListings(
             client,
-            TimeUnit.MILLISECONDS.toNanos(config.catalogFreshnessMillis()),
+            TimeUnit.MILLISECONDS.toNanos(config.catalogCache().metadataFreshnessMillis()),
             this::isFollowingEvents);
     this.owners =
         new Owners(
             this,
-            TimeUnit.MILLISECONDS.toNanos(config.catalogFreshnessMillis()),
+            TimeUnit.MILLISECONDS.toNanos(config.catalogCache().metadataFreshnessMillis()),
             this::isFollowingEvents);
     this.poller =
         Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("metastore-events"));
-    if (config.eventPollMillis() > 0) {
+    if (config.catalogCache().eventPollMillis() > 0) {
       var unused =
           poller.scheduleWithFixedDelay(
-              events::poll, 0, config.eventPollMillis(), TimeUnit.MILLISECONDS);
+              events::poll, 0, config.catalogCache().eventPollMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -337,7 +337,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   private boolean isFresh(CachedTable known) {
-    long freshNanos = TimeUnit.MILLISECONDS.toNanos(config.catalogFreshnessMillis());
+    long freshNanos =
+        TimeUnit.MILLISECONDS.toNanos(config.catalogCache().metadataFreshnessMillis());
     long age = System.nanoTime() - known.loadedNanos;
     return age <= freshNanos || isFollowingEvents() && !known.changesWithoutEvent;
   }
@@ -347,10 +348,11 @@ public final class MetastoreCatalog implements AutoCloseable {
    * short delay.
    */
   private boolean isFollowingEvents() {
-    return config.eventPollMillis() > 0
+    return config.catalogCache().eventPollMillis() > 0
         && events.isCurrent(
             TimeUnit.MILLISECONDS.toNanos(
-                config.catalogFreshnessMillis() + 2 * config.eventPollMillis()));
+                config.catalogCache().metadataFreshnessMillis()
+                    + 2 * config.catalogCache().eventPollMillis()));
   }
 
   /**

@@ -167,7 +167,7 @@ public final class OrcEventFiles {
                     .withZeroCopy(false)
                     .withMaxDiskRangeChunkLimit(Integer.MAX_VALUE - 1024)
                     .build()),
-            config.orcWriterZone());
+            config.read().orcWriterZone());
     try {
       data.open();
       return file.rows(options.useZeroCopy(false).skipCorruptRecords(false).dataReader(data));
@@ -195,7 +195,8 @@ public final class OrcEventFiles {
               .useUTCTimestamp(true)
               .setProlepticGregorian(proleptic);
       if (!properties.containsKey("orc.compress")) {
-        options.compress(CompressionKind.valueOf(config.orcCompression().toUpperCase(Locale.ROOT)));
+        options.compress(
+            CompressionKind.valueOf(config.write().orcCompression().toUpperCase(Locale.ROOT)));
       }
       if (!properties.containsKey("orc.compress.size")) {
         options.bufferSize(CHUNK);
@@ -203,7 +204,7 @@ public final class OrcEventFiles {
       long stripe =
           properties.containsKey("orc.stripe.size")
               ? options.getStripeSize()
-              : config.orcStripeBytes();
+              : config.write().orcStripeBytes();
       options.stripeSize(Math.min(stripe, maxBytes));
       // a column has about two streams, and each holds a raw and a compressed chunk
       long chunk = Math.max(4 << 10, maxBytes / 4 / events.getMaximumId());

@@ -113,10 +113,11 @@ public final class OrcFileWriter implements FileWriter {
             .useUTCTimestamp(true)
             .setProlepticGregorian(true);
     if (!properties.containsKey("orc.compress")) {
-      options.compress(CompressionKind.valueOf(config.orcCompression().toUpperCase(Locale.ROOT)));
+      options.compress(
+          CompressionKind.valueOf(config.write().orcCompression().toUpperCase(Locale.ROOT)));
     }
     if (!properties.containsKey("orc.stripe.size")) {
-      options.stripeSize(config.orcStripeBytes());
+      options.stripeSize(config.write().orcStripeBytes());
     }
     if (!properties.containsKey("orc.compress.size")) {
       options.bufferSize(CHUNK_BYTES);

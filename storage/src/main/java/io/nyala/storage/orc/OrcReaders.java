@@ -234,7 +234,7 @@ public final class OrcReaders {
       options.searchArgument(argument, layout.table().getFieldNames().toArray(new String[0]));
     }
     TrustedStatistics trusted = new TrustedStatistics(file);
-    if (config.ownOrcDecoders() && isSupportedByOwnDecoders(file)) {
+    if (config.read().ownOrcDecoders() && isSupportedByOwnDecoders(file)) {
       StoredColumns stored = new StoredColumns(file, evolution);
       List<@Nullable StoredColumn> own = new ArrayList<>();
       BitSet others = new BitSet();
@@ -389,6 +389,6 @@ public final class OrcReaders {
                 .withMinSeekSize(MIN_SEEK_BYTES)
                 .build());
     data.open();
-    return new CountingDataReader(data, config.orcWriterZone());
+    return new CountingDataReader(data, config.read().orcWriterZone());
   }
 }

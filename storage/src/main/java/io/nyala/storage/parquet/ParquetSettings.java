@@ -54,8 +54,8 @@ record ParquetSettings(CompressionCodecName codec, long rowGroupBytes, ParquetPr
       }
     }
     return new ParquetSettings(
-        codec(properties.getOrDefault(COMPRESSION, config.parquetCompression())),
-        positiveNumber(properties, ROW_GROUP_SIZE, config.parquetRowGroupBytes()),
+        codec(properties.getOrDefault(COMPRESSION, config.write().parquetCompression())),
+        positiveNumber(properties, ROW_GROUP_SIZE, config.write().parquetRowGroupBytes()),
         pages.build());
   }
 

@@ -107,7 +107,7 @@ public final class RcFileReader implements FileReader {
       throws IOException {
     FSDataInputStream file = fileSystem.open(new Path(split.path()));
     try {
-      SyncedInput in = new SyncedInput(file, split, config.maxLineBytes());
+      SyncedInput in = new SyncedInput(file, split, config.read().maxLineBytes());
       return new RcFileReader(in, scan, split, context, memory);
     } catch (IOException | RuntimeException e) {
       file.close();

@@ -95,8 +95,8 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
         layout,
         hdfs,
         executor,
-        config.maxOpenWriters(),
-        config.maxWriterBufferBytes());
+        config.write().maxOpenWriters(),
+        config.write().maxWriterBufferBytes());
   }
 
   /**

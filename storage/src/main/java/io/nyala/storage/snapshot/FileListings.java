@@ -68,8 +68,9 @@ public final class FileListings {
 
   public FileListings(HdfsAccess hdfs, StorageConfig config) {
     this.hdfs = hdfs;
-    this.freshNanos = TimeUnit.MILLISECONDS.toNanos(config.listingFreshnessMillis());
-    this.recent = new RecentListings(Duration.ofMillis(config.listingFreshnessMillis()));
+    this.freshNanos = TimeUnit.MILLISECONDS.toNanos(config.catalogCache().listingFreshnessMillis());
+    this.recent =
+        new RecentListings(Duration.ofMillis(config.catalogCache().listingFreshnessMillis()));
     this.transactional = new TransactionalListings(hdfs);
   }
 

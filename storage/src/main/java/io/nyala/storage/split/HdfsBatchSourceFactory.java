@@ -98,11 +98,11 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
     this.config = config;
     this.executors = executors;
     this.hdfsUser = "";
-    long cached = config.fileCacheBytes();
+    long cached = config.read().fileCacheBytes();
     this.cache =
         new FileCache(
             cached > 0 ? cached : Runtime.getRuntime().maxMemory() / 10,
-            Duration.ofMillis(config.listingFreshnessMillis()),
+            Duration.ofMillis(config.catalogCache().listingFreshnessMillis()),
             cacheAccount,
             footerAccount);
     this.deletes =

@@ -42,7 +42,7 @@ public final class SplitPlanner {
   private final long targetBytes;
 
   public SplitPlanner(StorageConfig config) {
-    this.targetBytes = config.splitTargetBytes();
+    this.targetBytes = config.read().splitTargetBytes();
   }
 
   /**

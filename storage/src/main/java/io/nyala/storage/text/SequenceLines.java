@@ -20,9 +20,9 @@ final class SequenceLines implements LineSource {
   private long recordsRead;
 
   SequenceLines(FSDataInputStream file, Split split, StorageConfig config) throws IOException {
-    this.in = new SyncedInput(file, split, config.maxLineBytes());
+    this.in = new SyncedInput(file, split, config.read().maxLineBytes());
     this.values = new SequenceValues(in, split.path());
-    this.bufferBytes = config.textBufferBytes();
+    this.bufferBytes = config.read().textBufferBytes();
     this.start = split.start();
   }
 

@@ -66,7 +66,7 @@ public final class TextReader implements FileReader {
     StorageFormat storage = split.storage().withTableParameters(scan.tableParameters());
     Charset charset = TextEncoding.of(storage);
     this.lines = charset == null ? lines : new RecodedLines(lines, charset);
-    this.batchSize = Math.max(1, Math.min(context.batchSize(), config.textBufferBytes()));
+    this.batchSize = Math.max(1, Math.min(context.batchSize(), config.read().textBufferBytes()));
     this.columns = scan.output().stream().filter(ScanColumn::isStored).toList();
     if (storage.kind() == StorageFormat.Kind.JSON) {
       this.format = new JsonLines(columns, storage.serdeProperties());
@@ -115,7 +115,8 @@ public final class TextReader implements FileReader {
       String lines, StorageConfig config, ScanSpec scan, Split split, SourceContext context) {
     InputStream stream = new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8));
     return new TextReader(
-        new LineScanner(stream, split.path(), 0, config.textBufferBytes(), config.maxLineBytes()),
+        new LineScanner(
+            stream, split.path(), 0, config.read().textBufferBytes(), config.read().maxLineBytes()),
         config,
         scan,
         split,
@@ -141,7 +142,11 @@ public final class TextReader implements FileReader {
     }
     LineScanner lines =
         new LineScanner(
-            stream, split.path(), start, config.textBufferBytes(), config.maxLineBytes());
+            stream,
+            split.path(),
+            start,
+            config.read().textBufferBytes(),
+            config.read().maxLineBytes());
     lines.delimitBy(
         TextFiles.recordDelimiter(split.storage().withTableParameters(scan.tableParameters())));
     if (split.start() == 0) {

@@ -84,7 +84,7 @@ public final class ExecutorProcess implements AutoCloseable {
     Configuration hadoop = loadHadoopConfiguration(confDirectory);
     HadoopLogin.logIn(hadoop, login.principal(), config.keytab());
     HdfsAccess hdfs = new HdfsAccess(hadoop);
-    hdfs.requireImpersonation(config.storage().impersonationProbe(), patience);
+    hdfs.requireImpersonation(config.storage().impersonation().probeUser(), patience);
 
     ExecutorClients clients =
         registerForClose(

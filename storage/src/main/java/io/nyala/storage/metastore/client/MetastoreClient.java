@@ -56,7 +56,7 @@ public final class MetastoreClient implements AutoCloseable {
     this.config = config;
     this.temporary = temporary;
     this.systemTables = systemTables;
-    this.permits = new Semaphore(config.metastoreConnections(), true);
+    this.permits = new Semaphore(config.metastore().connections(), true);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class MetastoreClient implements AutoCloseable {
    * it.
    */
   public NotificationListeners notificationListeners() {
-    return new NotificationListeners(address, config.metastoreTimeoutMillis());
+    return new NotificationListeners(address, config.metastore().timeoutMillis());
   }
 
   /** Returns the number of metastore calls made so far. */
@@ -123,7 +123,7 @@ public final class MetastoreClient implements AutoCloseable {
     acquire(what);
     try {
       long deadline =
-          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(config.metastoreRetryMillis());
+          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(config.metastore().retryMillis());
       long pause = FIRST_PAUSE_MILLIS;
       while (true) {
         boolean sent = false;
@@ -183,11 +183,11 @@ public final class MetastoreClient implements AutoCloseable {
 
   private void acquire(String what) {
     try {
-      if (!permits.tryAcquire(config.metastoreTimeoutMillis(), TimeUnit.MILLISECONDS)) {
+      if (!permits.tryAcquire(config.metastore().timeoutMillis(), TimeUnit.MILLISECONDS)) {
         throw new NyalaException(
             ErrorCode.METASTORE_ERROR,
             "All "
-                + config.metastoreConnections()
+                + config.metastore().connections()
                 + " metastore connections are busy ("
                 + what
                 + "). Try again, or raise nyala.metastore.connections");
@@ -246,7 +246,7 @@ public final class MetastoreClient implements AutoCloseable {
       try {
         MetastoreConnection connection =
             MetastoreConnection.open(
-                address, address.servers().get(index), config.metastoreTimeoutMillis());
+                address, address.servers().get(index), config.metastore().timeoutMillis());
         preferredServer.set(index);
         return connection;
       } catch (TTransportException e) {

@@ -1,0 +1,50 @@
+package io.nyala.storage.config;
+
+import io.nyala.spi.config.ConfigKey;
+import io.nyala.spi.config.SiteConfiguration;
+import java.util.List;
+
+/**
+ * Settings that limit the age of cached table metadata and file listings.
+ *
+ * @param metadataFreshnessMillis age up to which cached table metadata is used without asking the
+ *     metastore
+ * @param listingFreshnessMillis age up to which a cached file listing is used without asking the
+ *     NameNode
+ * @param eventPollMillis pause between requests for the metastore's notification events; 0 turns
+ *     them off
+ */
+public record CatalogCacheConfig(
+    long metadataFreshnessMillis, long listingFreshnessMillis, long eventPollMillis) {
+  private static final ConfigKey<Long> CATALOG_FRESHNESS =
+      ConfigKey.longInteger(
+          "nyala.catalog.freshness",
+          1_000,
+          0,
+          86_400_000,
+          "ms",
+          "Age up to which cached table metadata is used without asking the metastore.");
+  private static final ConfigKey<Long> LISTING_FRESHNESS =
+      ConfigKey.longInteger(
+          "nyala.catalog.listing.freshness",
+          1_000,
+          0,
+          86_400_000,
+          "ms",
+          "Age up to which a cached file listing is used without asking HDFS.");
+  private static final ConfigKey<Long> EVENT_POLL =
+      ConfigKey.longInteger(
+          "nyala.catalog.events.poll.interval",
+          500,
+          0,
+          3_600_000,
+          "ms",
+          "Pause between two requests for metastore events; 0 turns them off.");
+
+  static final List<ConfigKey<?>> KEYS = List.of(CATALOG_FRESHNESS, LISTING_FRESHNESS, EVENT_POLL);
+
+  static CatalogCacheConfig from(SiteConfiguration site) {
+    return new CatalogCacheConfig(
+        site.get(CATALOG_FRESHNESS), site.get(LISTING_FRESHNESS), site.get(EVENT_POLL));
+  }
+}

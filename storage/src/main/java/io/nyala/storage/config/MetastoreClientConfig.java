@@ -1,0 +1,54 @@
+package io.nyala.storage.config;
+
+import io.nyala.spi.config.ConfigKey;
+import io.nyala.spi.config.SiteConfiguration;
+import java.util.List;
+
+/**
+ * Settings for calls to the metastore. Its address is in {@code hive-site.xml}.
+ *
+ * @param connections largest number of open connections to the metastore
+ * @param timeoutMillis longest wait for one answer of the metastore
+ * @param retryMillis time for which calls to an unreachable metastore are retried
+ * @param takesLocks whether writers take locks in the metastore
+ */
+public record MetastoreClientConfig(
+    int connections, int timeoutMillis, long retryMillis, boolean takesLocks) {
+  private static final ConfigKey<Integer> METASTORE_CONNECTIONS =
+      ConfigKey.integer(
+          "nyala.metastore.connections",
+          16,
+          1,
+          1_000,
+          "connections",
+          "Metastore connections at a time.");
+  private static final ConfigKey<Integer> METASTORE_TIMEOUT =
+      ConfigKey.integer(
+          "nyala.metastore.timeout",
+          120_000,
+          100,
+          3_600_000,
+          "ms",
+          "Longest wait for one metastore answer.");
+  private static final ConfigKey<Long> METASTORE_RETRY =
+      ConfigKey.longInteger(
+          "nyala.metastore.retry.duration",
+          20_000,
+          0,
+          3_600_000,
+          "ms",
+          "Time for which calls are repeated while the metastore does not answer.");
+  private static final ConfigKey<Boolean> METASTORE_LOCKS =
+      ConfigKey.bool("nyala.metastore.locks", true, "Whether writers take metastore locks.");
+
+  static final List<ConfigKey<?>> KEYS =
+      List.of(METASTORE_CONNECTIONS, METASTORE_TIMEOUT, METASTORE_RETRY, METASTORE_LOCKS);
+
+  static MetastoreClientConfig from(SiteConfiguration site) {
+    return new MetastoreClientConfig(
+        site.get(METASTORE_CONNECTIONS),
+        site.get(METASTORE_TIMEOUT),
+        site.get(METASTORE_RETRY),
+        site.get(METASTORE_LOCKS));
+  }
+}

@@ -1,0 +1,88 @@
+package io.nyala.storage.config;
+
+import io.nyala.spi.config.ConfigKey;
+import io.nyala.spi.config.SiteConfiguration;
+import java.time.ZoneId;
+import java.util.List;
+
+/**
+ * Settings for reading the files of tables.
+ *
+ * @param splitTargetBytes largest size of a split of a splittable file; the file's block size is a
+ *     limit too
+ * @param textBufferBytes bytes read at a time from text files
+ * @param maxLineBytes longest line of a text file
+ * @param ownOrcDecoders whether Nyala's own decoders read the ORC files that they support; if
+ *     false, the ORC library reads all of them
+ * @param orcWriterZone time zone of ORC files that do not name one
+ * @param fileCacheBytes heap for the cache of ORC and Parquet files of an executor; 0 means 10
+ *     percent of the heap
+ */
+public record ReadConfig(
+    long splitTargetBytes,
+    int textBufferBytes,
+    int maxLineBytes,
+    boolean ownOrcDecoders,
+    ZoneId orcWriterZone,
+    long fileCacheBytes) {
+  private static final ConfigKey<Long> SPLIT_TARGET =
+      ConfigKey.longInteger(
+          "nyala.storage.split.target",
+          64L << 20,
+          1 << 10,
+          1L << 40,
+          "bytes",
+          "Largest split of a splittable file.");
+  private static final ConfigKey<Integer> TEXT_BUFFER =
+      ConfigKey.integer(
+          "nyala.storage.text.buffer",
+          256 << 10,
+          16,
+          64 << 20,
+          "bytes",
+          "Bytes read at a time from text files.");
+  private static final ConfigKey<Integer> MAX_LINE =
+      ConfigKey.integer(
+          "nyala.storage.text.line.max",
+          64 << 20,
+          1 << 10,
+          1 << 30,
+          "bytes",
+          "Longest line of a text file. A block of a sequence file and a column in a row group of"
+              + " an RC file may have four times as many bytes, up to 512 MiB.");
+  private static final ConfigKey<Boolean> OWN_ORC_DECODERS =
+      ConfigKey.bool(
+          "nyala.storage.orc.decoders",
+          true,
+          "Whether Nyala's own decoders read ORC files where they can; otherwise the ORC library"
+              + " does.");
+  private static final ConfigKey<ZoneId> ORC_WRITER_ZONE =
+      ConfigKey.timeZone(
+          "nyala.storage.orc.writer.timezone",
+          "UTC",
+          "Time zone of ORC files that do not record the time zone of their writer, such as files"
+              + " of Hive before 0.14. If it is wrong, their timestamps can be an hour off for half"
+              + " of the year.");
+  private static final ConfigKey<Long> FILE_CACHE =
+      ConfigKey.longInteger(
+          "nyala.storage.cache.bytes",
+          0,
+          0,
+          1L << 40,
+          "bytes",
+          "Heap for the cache of ORC and Parquet data on each executor, in addition to the memory"
+              + " of queries; 0 is 10 percent of the heap, 1 turns the cache off.");
+
+  static final List<ConfigKey<?>> KEYS =
+      List.of(SPLIT_TARGET, TEXT_BUFFER, MAX_LINE, OWN_ORC_DECODERS, ORC_WRITER_ZONE, FILE_CACHE);
+
+  static ReadConfig from(SiteConfiguration site) {
+    return new ReadConfig(
+        site.get(SPLIT_TARGET),
+        site.get(TEXT_BUFFER),
+        site.get(MAX_LINE),
+        site.get(OWN_ORC_DECODERS),
+        site.get(ORC_WRITER_ZONE),
+        site.get(FILE_CACHE));
+  }
+}

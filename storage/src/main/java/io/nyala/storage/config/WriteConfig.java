@@ -1,0 +1,94 @@
+package io.nyala.storage.config;
+
+import io.nyala.spi.config.ConfigKey;
+import io.nyala.spi.config.SiteConfiguration;
+import java.util.List;
+
+/**
+ * Settings for writing the files of tables.
+ *
+ * @param orcStripeBytes stripe size of written ORC files
+ * @param orcCompression compression of written ORC files if the table does not name one: ZSTD,
+ *     ZLIB, SNAPPY, LZ4, NONE
+ * @param parquetRowGroupBytes row group size of written Parquet files
+ * @param parquetCompression compression of written Parquet files if the table does not name one:
+ *     ZSTD, SNAPPY, GZIP, LZ4, NONE
+ * @param maxOpenWriters number of files that one task attempt keeps open while it writes dynamic
+ *     partitions
+ * @param maxWriterBufferBytes heap that the open files of one task attempt may hold together;
+ *     beyond it they write incomplete stripes
+ */
+public record WriteConfig(
+    long orcStripeBytes,
+    String orcCompression,
+    long parquetRowGroupBytes,
+    String parquetCompression,
+    int maxOpenWriters,
+    long maxWriterBufferBytes) {
+  private static final ConfigKey<Long> ORC_STRIPE =
+      ConfigKey.longInteger(
+          "nyala.storage.orc.stripe.size",
+          64L << 20,
+          1 << 10,
+          1L << 30,
+          "bytes",
+          "Stripe size of written ORC files.");
+  private static final ConfigKey<String> ORC_COMPRESSION =
+      ConfigKey.choice(
+          "nyala.storage.orc.compression",
+          "ZSTD",
+          List.of("ZSTD", "ZLIB", "SNAPPY", "LZ4", "NONE"),
+          "Compression of written ORC files, unless the table has the property orc.compress.");
+  private static final ConfigKey<Long> PARQUET_ROW_GROUP =
+      ConfigKey.longInteger(
+          "nyala.storage.parquet.row.group.size",
+          64L << 20,
+          1 << 10,
+          1L << 30,
+          "bytes",
+          "Row group size of written Parquet files, unless the table has the property"
+              + " parquet.block.size.");
+  private static final ConfigKey<String> PARQUET_COMPRESSION =
+      ConfigKey.choice(
+          "nyala.storage.parquet.compression",
+          "ZSTD",
+          List.of("ZSTD", "SNAPPY", "GZIP", "LZ4", "NONE"),
+          "Compression of written Parquet files, unless the table has the property"
+              + " parquet.compression.");
+  private static final ConfigKey<Integer> MAX_OPEN_WRITERS =
+      ConfigKey.integer(
+          "nyala.storage.sink.open.files.max",
+          100,
+          1,
+          10_000,
+          "files",
+          "Maximum number of files that one writing task keeps open.");
+  private static final ConfigKey<Long> MAX_WRITER_BUFFERS =
+      ConfigKey.longInteger(
+          "nyala.storage.sink.buffers.max",
+          128L << 20,
+          1 << 20,
+          1L << 40,
+          "bytes",
+          "Heap for the buffers of all open files of one writing task. When it is used up, stripes"
+              + " are written before they are full.");
+
+  static final List<ConfigKey<?>> KEYS =
+      List.of(
+          ORC_STRIPE,
+          ORC_COMPRESSION,
+          PARQUET_ROW_GROUP,
+          PARQUET_COMPRESSION,
+          MAX_OPEN_WRITERS,
+          MAX_WRITER_BUFFERS);
+
+  static WriteConfig from(SiteConfiguration site) {
+    return new WriteConfig(
+        site.get(ORC_STRIPE),
+        site.get(ORC_COMPRESSION),
+        site.get(PARQUET_ROW_GROUP),
+        site.get(PARQUET_COMPRESSION),
+        site.get(MAX_OPEN_WRITERS),
+        site.get(MAX_WRITER_BUFFERS));
+  }
+}
