@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class DocumentationTest {
   private static final Path TOP = Path.of("..").toAbsolutePath().normalize();
 
-  private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
+  /** The target of a link. A Kerberos rule such as {@code RULE:[1:$1@$0](…)} is not a link. */
+  private static final Pattern LINK = Pattern.compile("(?<!\\$0)]\\(([^)\\s]+)\\)");
 
   private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)+)`");
 
