@@ -19,7 +19,9 @@ import io.nyala.storage.hdfs.IoPools;
 import io.nyala.storage.hdfs.Locations;
 import io.nyala.storage.hdfs.ParallelCalls;
 import io.nyala.storage.hdfs.TemporaryDirectories;
+import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergTables;
+import io.nyala.storage.iceberg.MetastoreCommits;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.FunctionStore;
@@ -69,6 +71,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final CatalogEditor editor;
   private final DatabaseEditor databaseEditor;
   private final TableEditor tableEditor;
+  private final IcebergCatalog icebergCatalog;
   private final ConstraintStore constraints;
   private final FunctionStore functions;
   private final MaterializedViewStore materializedViews;
@@ -145,6 +148,13 @@ public final class CoordinatorStorage implements AutoCloseable {
         new DatabaseEditor(
             client, catalog.metastore(), hdfs, editor, catalog.listings()::invalidate);
     this.tableEditor = new TableEditor(client, catalog.metastore(), InstantSource.system());
+    this.icebergCatalog =
+        new IcebergCatalog(
+            catalog.metastore(),
+            new MetastoreCommits(
+                client, catalog.metastore(), locks, config.conditionalIcebergCommits()),
+            editor,
+            iceberg);
     this.constraints = new ConstraintStore(client);
     this.functions = new FunctionStore(client, InstantSource.system());
     this.materializedViews = new MaterializedViewStore(client, catalog.metastore(), editor);
@@ -232,6 +242,11 @@ public final class CoordinatorStorage implements AutoCloseable {
   /** Returns the editor for ALTER TABLE. */
   public TableEditor tableEditor() {
     return tableEditor;
+  }
+
+  /** Returns the catalog through which Iceberg tables are created and changed. */
+  public IcebergCatalog icebergCatalog() {
+    return icebergCatalog;
   }
 
   public ConstraintStore constraints() {

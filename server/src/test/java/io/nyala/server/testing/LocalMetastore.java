@@ -29,6 +29,7 @@ import org.apache.hadoop.hive.metastore.api.CreationMetadata;
 import org.apache.hadoop.hive.metastore.api.Database;
 import org.apache.hadoop.hive.metastore.api.DropPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.DropPartitionsResult;
+import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.Function;
 import org.apache.hadoop.hive.metastore.api.GetAllFunctionsResponse;
@@ -225,8 +226,12 @@ public final class LocalMetastore implements AutoCloseable {
         statistics.remove(name);
       }
       case "alter_database" -> databases.put((String) arguments[0], (Database) arguments[1]);
-      case "alter_table", "alter_table_with_environment_context" ->
-          alter(arguments[0] + "." + arguments[1], (Table) arguments[2]);
+      case "alter_table" -> alter(arguments[0] + "." + arguments[1], (Table) arguments[2]);
+      case "alter_table_with_environment_context" -> {
+        requireExpectedParameter(
+            table((String) arguments[0], (String) arguments[1]), (EnvironmentContext) arguments[3]);
+        alter(arguments[0] + "." + arguments[1], (Table) arguments[2]);
+      }
       case "update_creation_metadata" ->
           table((String) arguments[1], (String) arguments[2])
               .setCreationMetadata((CreationMetadata) arguments[3]);
@@ -337,6 +342,19 @@ public final class LocalMetastore implements AutoCloseable {
     }
     tables.put(name, table);
     partitions.put(name, new TreeMap<>());
+  }
+
+  /** Refuses a conditional change whose condition does not hold, as HiveAlterHandler does. */
+  private static void requireExpectedParameter(Table table, EnvironmentContext context)
+      throws MetaException {
+    String key = context.getProperties().get("expected_parameter_key");
+    if (key != null
+        && !context
+            .getProperties()
+            .get("expected_parameter_value")
+            .equals(table.getParameters().get(key))) {
+      throw new MetaException("The table has been modified. The parameter value for key " + key);
+    }
   }
 
   private void alter(String name, Table changed) throws InvalidOperationException {

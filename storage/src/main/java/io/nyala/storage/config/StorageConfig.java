@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  *     the service's user
  * @param auditDirectory directory of the audit files of all coordinators, absolute or relative to
  *     the home directory of the service's user; empty for none
+ * @param conditionalIcebergCommits whether the metastore checks the previous metadata file of an
+ *     Iceberg table even if the writer holds the table's lock
  * @param icebergDirectories directories in which every Iceberg table may have files
  */
 public record StorageConfig(
@@ -23,6 +25,7 @@ public record StorageConfig(
     int ioThreadsPerHost,
     String commitDirectory,
     String auditDirectory,
+    boolean conditionalIcebergCommits,
     List<String> icebergDirectories,
     ReadConfig read,
     WriteConfig write,
@@ -63,6 +66,14 @@ public record StorageConfig(
           "Directory in HDFS to which coordinators copy their audit, for the table sys.audit and in"
               + " case their disks are lost; a relative path starts at the service user's home"
               + " directory, an empty one turns both off.");
+  private static final ConfigKey<Boolean> CONDITIONAL_ICEBERG_COMMITS =
+      ConfigKey.bool(
+          "nyala.storage.iceberg.commit.conditional",
+          true,
+          "Whether a commit to an Iceberg table asks the metastore to check the previous metadata"
+              + " file, in addition to locking the table. Set it to false if the metastore fails on"
+              + " this check, as Hive 4.0 does on Derby. Tables without locks are always checked.");
+
   private static final ConfigKey<String> ICEBERG_DIRECTORIES =
       ConfigKey.string(
           ICEBERG_DIRECTORIES_NAME,
@@ -79,6 +90,7 @@ public record StorageConfig(
                 IO_THREADS_PER_HOST,
                 COMMIT_DIRECTORY,
                 AUDIT_DIRECTORY,
+                CONDITIONAL_ICEBERG_COMMITS,
                 ICEBERG_DIRECTORIES));
     keys.addAll(ReadConfig.KEYS);
     keys.addAll(WriteConfig.KEYS);
@@ -99,6 +111,7 @@ public record StorageConfig(
         site.get(IO_THREADS_PER_HOST),
         site.get(COMMIT_DIRECTORY),
         site.get(AUDIT_DIRECTORY),
+        site.get(CONDITIONAL_ICEBERG_COMMITS),
         Stream.of(site.get(ICEBERG_DIRECTORIES).split(",", -1))
             .map(String::strip)
             .filter(directory -> !directory.isEmpty())

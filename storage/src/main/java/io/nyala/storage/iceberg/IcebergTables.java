@@ -215,6 +215,18 @@ public final class IcebergTables {
         + files.stream().mapToLong(file -> 1L + file.rows().deletes().size()).sum();
   }
 
+  HdfsAccess hdfs() {
+    return hdfs;
+  }
+
+  Locations locations() {
+    return locations;
+  }
+
+  List<String> sharedDirectories() {
+    return shared;
+  }
+
   /** Forgets the files of all tables. Called for REFRESH and before a query is planned again. */
   public void invalidate() {
     scans.clear();

@@ -27,10 +27,15 @@ record TablePlaces(TableName table, List<String> directories, Locations location
    * @param shared directories in which every table may have files
    */
   static TablePlaces of(TableSnapshot table, List<String> shared, Locations locations) {
+    return of(table.name(), table.location(), shared, locations);
+  }
+
+  static TablePlaces of(
+      TableName table, String location, List<String> shared, Locations locations) {
     List<String> given = new ArrayList<>(shared);
-    given.add(table.location());
+    given.add(location);
     return new TablePlaces(
-        table.name(),
+        table,
         given.stream()
             .flatMap(directory -> normal(directory, locations).stream())
             .map(directory -> directory.endsWith("/") ? directory : directory + "/")

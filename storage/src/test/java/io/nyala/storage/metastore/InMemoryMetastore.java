@@ -93,6 +93,8 @@ public final class InMemoryMetastore implements AutoCloseable {
   private final Map<String, Integer> partitionStatistics = new HashMap<>();
 
   private int conflicts;
+  private boolean failsAfterAlter;
+  private Map<String, String> lastAlterOptions = Map.of();
   private final String warehouse;
   private final TServerSocket socket;
   private final TThreadPoolServer server;
@@ -160,6 +162,21 @@ public final class InMemoryMetastore implements AutoCloseable {
 
   public synchronized void refuseDrops(boolean refuses) {
     refusesDrops = refuses;
+  }
+
+  /** Stores the next change of a table and reports a conflict, as if the call had run twice. */
+  public synchronized void failAfterNextAlter() {
+    failsAfterAlter = true;
+  }
+
+  /** Returns the environment context of the last change of a table. */
+  public synchronized Map<String, String> lastAlterOptions() {
+    return lastAlterOptions;
+  }
+
+  /** Returns the number of locks that have been requested so far. */
+  public synchronized long lockRequests() {
+    return lastLock;
   }
 
   /** Fails with the next changes of tables and partitions as if others were made at once. */
@@ -425,8 +442,10 @@ public final class InMemoryMetastore implements AutoCloseable {
     }
 
     void alter_table_with_environment_context(
-        String database, String name, Table table, EnvironmentContext environment) {
+        String database, String name, Table table, EnvironmentContext environment)
+        throws MetaException {
       String before = database + "." + name;
+      lastAlterOptions = Map.copyOf(environment.getProperties());
       String after = table.getDbName() + "." + table.getTableName();
       tables.remove(before);
       tables.put(after, table);
@@ -437,6 +456,10 @@ public final class InMemoryMetastore implements AutoCloseable {
       }
       announce("ALTER_TABLE", table.getDbName(), table.getTableName());
       lastEvent.setMessage("{\"db\":\"" + database + "\",\"table\":\"" + name + "\"}");
+      if (failsAfterAlter) {
+        failsAfterAlter = false;
+        throw new MetaException("The table has been modified");
+      }
     }
 
     List<String> get_partition_names(String database, String name, short max) {

@@ -1,0 +1,14 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.session.CancellationToken;
+
+/**
+ * The statement that changes an Iceberg table.
+ *
+ * @param hdfsUser the user as whom files are read, written and deleted; empty for the service's own
+ *     user
+ * @param queryId identifies the statement's lock in SHOW LOCKS
+ * @param cancellation ends the wait for the table's lock. The statement cannot be cancelled after
+ *     its first commit has been sent to the metastore
+ */
+public record IcebergCaller(String hdfsUser, String queryId, CancellationToken cancellation) {}

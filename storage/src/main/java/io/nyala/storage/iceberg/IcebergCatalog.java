@@ -1,0 +1,277 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.Locations;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.edit.CatalogEditor;
+import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.NewTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.Transactions;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.io.FileIO;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens and creates Iceberg tables as objects of Iceberg's library, whose commits go to the
+ * metastore. Callers have authorized the change. Thread-safe; blocks on the metastore and on HDFS.
+ *
+ * <p>Rules for callers:
+ *
+ * <ul>
+ *   <li>Hold no metastore lock on the table while committing. The commit takes an exclusive one.
+ *   <li>Take the locations of new files from {@link Table#locationProvider}, never from {@link
+ *       Table#location}, which comes from the metadata file. {@link Table#io} writes and deletes
+ *       only below the table's location in the metastore.
+ *   <li>After {@link CommitStateUnknownException}, keep all new files. After any other exception
+ *       the commit has not happened. {@link #translate} makes the error for the client.
+ * </ul>
+ *
+ * <p>CREATE TABLE AS calls {@link #beginCreation}, writes data files for {@link Transaction#table},
+ * adds them with {@link Transaction#newAppend}, and calls {@link Transaction#commitTransaction}.
+ * Only this last call registers the table, together with its first snapshot.
+ */
+public final class IcebergCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(IcebergCatalog.class);
+
+  private final MetastoreCatalog metastore;
+  private final MetastoreCommits commits;
+  private final CatalogEditor editor;
+  private final IcebergTables tables;
+  private final HdfsAccess hdfs;
+  private final Locations locations;
+
+  public IcebergCatalog(
+      MetastoreCatalog metastore,
+      MetastoreCommits commits,
+      CatalogEditor editor,
+      IcebergTables tables) {
+    this.metastore = metastore;
+    this.commits = commits;
+    this.editor = editor;
+    this.tables = tables;
+    this.hdfs = tables.hdfs();
+    this.locations = tables.locations();
+  }
+
+  /**
+   * Returns a table for work that no client can cancel.
+   *
+   * @param hdfsUser the user as whom files are accessed; empty for the service's own user
+   */
+  public Table load(String hdfsUser, TableName name) {
+    return load(
+        new IcebergCaller(hdfsUser, "iceberg_" + UUID.randomUUID(), new CancellationToken()), name);
+  }
+
+  /**
+   * Returns a table in the state that the metastore has now.
+   *
+   * @throws NyalaException TABLE_NOT_FOUND; STALE_SNAPSHOT if it is no Iceberg table; the errors of
+   *     {@link IcebergTables#open}
+   */
+  public Table load(IcebergCaller caller, TableName name) {
+    return asTable(name, open(caller, name, parameters -> {}));
+  }
+
+  static Table asTable(TableName name, MetastoreOperations operations) {
+    return new BaseTable(operations, name.toString(), report -> {});
+  }
+
+  /**
+   * Returns the operations of an existing table.
+   *
+   * @param parameterEdit changes the table's parameters in the metastore together with each commit
+   */
+  MetastoreOperations open(
+      IcebergCaller caller, TableName name, Consumer<Map<String, String>> parameterEdit) {
+    var entry = loadEntry(name);
+    MetastoreOperations operations =
+        new MetastoreOperations(
+            this,
+            caller.hdfsUser(),
+            name,
+            normalize(MetastoreObjects.table(entry, 0).location()),
+            (base, next, file) ->
+                commits.replace(
+                    caller,
+                    name,
+                    new MetastoreCommits.Replacement(base, next, file, this::normalize),
+                    parameterEdit));
+    TableMetadata unused = operations.refreshFrom(entry);
+    return operations;
+  }
+
+  /**
+   * Begins the creation of a table. Nothing is written or registered before the transaction
+   * commits; the commit fails with TABLE_EXISTS if the name is in use.
+   *
+   * @param table its partition columns become the last columns and partition the table by their
+   *     values. Its storage format, buckets and skew are ignored
+   * @param transforms the entries of PARTITIONED BY SPEC
+   * @throws NyalaException NOT_SUPPORTED for a type that Iceberg does not have; SEMANTIC_ERROR for
+   *     a transform that does not fit its column
+   */
+  public Transaction beginCreation(
+      IcebergCaller caller, NewTable table, List<PartitionTransform> transforms) {
+    String location =
+        normalize(table.location().orElseGet(() -> editor.defaultLocation(table.name())));
+    MetastoreOperations operations =
+        new MetastoreOperations(
+            this,
+            caller.hdfsUser(),
+            table.name(),
+            location,
+            (base, next, file) -> register(caller, table, next, file));
+    return Transactions.createTableTransaction(
+        table.name().toString(), operations, firstMetadata(table, transforms, location), r -> {});
+  }
+
+  /** Returns the metadata of a new table without snapshots. */
+  static TableMetadata firstMetadata(
+      NewTable table, List<PartitionTransform> transforms, String location) {
+    List<Column> columns = new ArrayList<>(table.columns());
+    columns.addAll(table.partitionColumns());
+    List<PartitionTransform> partitioning = new ArrayList<>();
+    table
+        .partitionColumns()
+        .forEach(key -> partitioning.add(PartitionTransform.identity(key.name())));
+    partitioning.addAll(transforms);
+    Schema schema = IcebergSchemas.schema(columns);
+    return TableMetadata.newTableMetadata(
+        schema, IcebergSchemas.spec(schema, partitioning), location, firstProperties(table));
+  }
+
+  private static Map<String, String> firstProperties(NewTable table) {
+    Map<String, String> properties = new HashMap<>();
+    table
+        .parameters()
+        .forEach(
+            (name, value) -> {
+              if (!MetastoreEntry.isMetastoreOnly(name)) {
+                properties.put(MetastoreEntry.propertyName(name), value);
+              }
+            });
+    if (!table.external()) {
+      properties.putIfAbsent(TableProperties.GC_ENABLED, "TRUE");
+    }
+    // Without this property, commits of Spark remove the storage handler that Hive needs.
+    properties.putIfAbsent(TableProperties.ENGINE_HIVE_ENABLED, "true");
+    if (!"1".equals(properties.get(TableProperties.FORMAT_VERSION))) {
+      // Hive's default differs from Iceberg's (HiveIcebergMetaHook).
+      for (String mode :
+          List.of(
+              TableProperties.DELETE_MODE,
+              TableProperties.UPDATE_MODE,
+              TableProperties.MERGE_MODE)) {
+        properties.putIfAbsent(mode, "merge-on-read");
+      }
+    }
+    return properties;
+  }
+
+  private void register(
+      IcebergCaller caller, NewTable table, TableMetadata metadata, String metadataFile) {
+    Map<String, String> declared = new HashMap<>(table.parameters());
+    declared.keySet().removeIf(name -> !MetastoreEntry.isMetastoreOnly(name));
+    // The metastore would move the directory of a table with this parameter when it is renamed.
+    declared.remove("TRANSLATED_TO_EXTERNAL");
+    declared.put("storage_handler", MetastoreEntry.STORAGE_HANDLER);
+    caller.cancellation().preventCancellation();
+    boolean unused =
+        editor
+            .as(caller.hdfsUser())
+            .createTable(
+                new NewTable(
+                    table.name(),
+                    /* external= */ true,
+                    table.owner(),
+                    Optional.of(metadata.location()),
+                    MetastoreEntry.FORMAT,
+                    MetastoreEntry.columns(metadata),
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    MetastoreEntry.parameters(declared, null, metadata, metadataFile)),
+                /* ifNotExists= */ false);
+  }
+
+  /**
+   * Returns the error that a client sees for a failed change of a table. Texts of the library go
+   * only to the log, because they may quote partition values and paths.
+   */
+  public static NyalaException translate(TableName table, RuntimeException failure) {
+    if (failure instanceof CommitStateUnknownException) {
+      LOG.warn("The outcome of a commit to {} is unknown", table, failure);
+      return new NyalaException(
+          ErrorCode.METASTORE_ERROR,
+          "The metastore did not confirm a commit to the Iceberg table "
+              + table
+              + ", so it is not known whether the change was made. Check the table before you run"
+              + " the statement again");
+    }
+    if (failure instanceof CommitFailedException || failure instanceof ValidationException) {
+      LOG.info("A commit to {} conflicts with another: {}", table, failure.getMessage());
+      return new NyalaException(
+          ErrorCode.STALE_SNAPSHOT,
+          "Another writer has changed the Iceberg table "
+              + table
+              + " at the same time; run the statement again");
+    }
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof NyalaException error) {
+        return error;
+      }
+    }
+    LOG.warn("Cannot change the Iceberg table {}", table, failure);
+    return new NyalaException(
+        ErrorCode.STORAGE_ERROR,
+        "Cannot change the Iceberg table " + table + "; the server's log has the reason");
+  }
+
+  /** Reads a table's entry from the metastore, bypassing the cache. */
+  Optional<org.apache.hadoop.hive.metastore.api.Table> findEntry(TableName name) {
+    return Optional.ofNullable(metastore.load(name));
+  }
+
+  org.apache.hadoop.hive.metastore.api.Table loadEntry(TableName name) {
+    return findEntry(name).orElseThrow(() -> HiveErrors.tableNotFound(name));
+  }
+
+  FileIO files(String hdfsUser, TableName name, String location) {
+    return new WritableFiles(
+        hdfs.as(hdfsUser),
+        TablePlaces.of(name, location, tables.sharedDirectories(), locations),
+        TablePlaces.of(name, location, List.of(), locations));
+  }
+
+  String normalize(String location) {
+    return locations.normalize(location);
+  }
+
+  IcebergTables tables() {
+    return tables;
+  }
+}

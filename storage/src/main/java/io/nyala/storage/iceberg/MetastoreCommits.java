@@ -1,0 +1,191 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.metastore.MetastoreLocks;
+import io.nyala.storage.metastore.TableLock;
+import io.nyala.storage.metastore.client.MetastoreClient;
+import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.StorageFormats;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
+import org.apache.hadoop.hive.metastore.api.FieldSchema;
+import org.apache.hadoop.hive.metastore.api.InvalidOperationException;
+import org.apache.hadoop.hive.metastore.api.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.thrift.TException;
+
+/**
+ * Stores the location of a table's new metadata file in the metastore, by the protocol of Iceberg's
+ * own Hive catalog (HiveTableOperations). Two measures keep concurrent writers from undoing each
+ * other's commits:
+ *
+ * <ul>
+ *   <li>The writer holds an exclusive lock, unless the table has {@code
+ *       engine.hive.lock-enabled=false}.
+ *   <li>The metastore refuses the change if the table does not have the expected metadata file
+ *       (HIVE-26882).
+ * </ul>
+ *
+ * <p>Thread-safe; blocks on the metastore.
+ */
+public final class MetastoreCommits {
+  private final MetastoreClient client;
+  private final MetastoreCatalog catalog;
+  private final MetastoreLocks locks;
+  private final boolean isAlwaysConditional;
+
+  /**
+   * @param isAlwaysConditional whether the expected metadata file is also sent under a lock
+   */
+  public MetastoreCommits(
+      MetastoreClient client,
+      MetastoreCatalog catalog,
+      MetastoreLocks locks,
+      boolean isAlwaysConditional) {
+    this.client = client;
+    this.catalog = catalog;
+    this.locks = locks;
+    this.isAlwaysConditional = isAlwaysConditional;
+  }
+
+  /** Returns whether the metastore has refused a change because another commit came first. */
+  static boolean isConflict(TException refusal) {
+    return String.valueOf(refusal.getMessage()).contains("The table has been modified");
+  }
+
+  /**
+   * Replaces the current metadata of a table.
+   *
+   * @param parameterEdit makes further changes to the table's parameters in the same call
+   * @throws CommitFailedException if another commit has replaced {@code base}
+   */
+  void replace(
+      IcebergCaller caller,
+      TableName name,
+      Replacement replacement,
+      Consumer<Map<String, String>> parameterEdit) {
+    boolean needsLock =
+        replacement.base().propertyAsBoolean(TableProperties.HIVE_LOCK_ENABLED, true);
+    Runnable change =
+        () ->
+            catalog.rewriteAlone(
+                name, () -> rewrite(caller, name, replacement, parameterEdit, needsLock));
+    if (needsLock) {
+      runLocked(caller, name, change);
+    } else {
+      change.run();
+    }
+  }
+
+  /** Runs work while the statement holds the exclusive lock of a table. */
+  void runLocked(IcebergCaller caller, TableName name, Runnable work) {
+    long lock;
+    try {
+      lock =
+          locks.acquireAlways(
+              Map.of(name, TableLock.EXCLUSIVE),
+              caller.queryId(),
+              caller.cancellation(),
+              MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+    } catch (NyalaException e) {
+      // Without the wrapper, a broken connection would look like a commit of unknown outcome.
+      throw new NyalaException(e.code(), String.valueOf(e.getMessage()), e);
+    }
+    try {
+      work.run();
+    } finally {
+      locks.release(lock);
+    }
+  }
+
+  /**
+   * One commit.
+   *
+   * @param metadataFile the location of the file that contains {@code next}
+   * @param normalizer converts the location of a file into the form that {@code base} has
+   */
+  record Replacement(
+      TableMetadata base,
+      TableMetadata next,
+      String metadataFile,
+      UnaryOperator<String> normalizer) {}
+
+  private void rewrite(
+      IcebergCaller caller,
+      TableName name,
+      Replacement commit,
+      Consumer<Map<String, String>> parameterEdit,
+      boolean isLocked) {
+    Table table = catalog.load(name);
+    if (table == null) {
+      throw HiveErrors.tableNotFound(name);
+    }
+    Map<String, String> stored = StorageFormats.withoutNulls(table.getParameters());
+    String storedFile = stored.get(IcebergTables.METADATA_LOCATION);
+    if (storedFile == null
+        || !commit.normalizer().apply(storedFile).equals(commit.base().metadataFileLocation())) {
+      throw new CommitFailedException("Table %s has changed", name);
+    }
+    Map<String, String> parameters =
+        MetastoreEntry.parameters(stored, commit.base(), commit.next(), commit.metadataFile());
+    parameters.remove("transient_lastDdlTime"); // the metastore then stores the present time
+    parameterEdit.accept(parameters);
+    table.setParameters(parameters);
+    Map<String, String> condition =
+        isAlwaysConditional || !isLocked
+            ? Map.of(
+                "expected_parameter_key",
+                IcebergTables.METADATA_LOCATION,
+                "expected_parameter_value",
+                storedFile)
+            : Map.of();
+    List<FieldSchema> storedColumns = table.getSd().getCols();
+    table.getSd().setCols(MetastoreObjects.fields(MetastoreEntry.columns(commit.next())));
+    caller.cancellation().preventCancellation();
+    try {
+      alter(name, table, condition);
+    } catch (NyalaException e) {
+      if (!(e.getCause() instanceof InvalidOperationException refusal)
+          || !String.valueOf(refusal.getMessage()).contains("types incompatible")) {
+        throw e;
+      }
+      // The metastore compares column types by position unless the table has Iceberg's serde
+      // (DefaultIncompatibleTableChangeHandler). Readers take the columns from the metadata file.
+      table.getSd().setCols(storedColumns);
+      alter(name, table, condition);
+    }
+  }
+
+  /**
+   * Stores a changed table and removes it from this coordinator's cache.
+   *
+   * @param condition the expected parameter and its value; empty for none
+   */
+  void alter(TableName name, Table table, Map<String, String> condition) {
+    Map<String, String> options = new HashMap<>(condition);
+    options.put("DO_NOT_UPDATE_STATS", "true");
+    EnvironmentContext context = new EnvironmentContext(options);
+    try {
+      boolean unused =
+          client.change(
+              name,
+              "commit to " + name,
+              c -> {
+                c.alter_table_with_environment_context(
+                    name.database(), name.table(), table, context);
+                return true;
+              });
+    } finally {
+      catalog.invalidate(name);
+    }
+  }
+}

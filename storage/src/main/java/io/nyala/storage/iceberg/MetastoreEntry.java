@@ -1,0 +1,182 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.type.DataType;
+import io.nyala.storage.metastore.statistics.AccurateStatistics;
+import io.nyala.storage.metastore.statistics.StatisticsStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.iceberg.PartitionSpecParser;
+import org.apache.iceberg.SchemaParser;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
+import org.apache.iceberg.SortOrderParser;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.util.JsonUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the parameters and columns with which the metastore describes an Iceberg table. They are
+ * the ones that Iceberg's own Hive catalog stores (HMSTablePropertyHelper), so that Hive, Spark and
+ * Trino can use the table.
+ */
+final class MetastoreEntry {
+  static final String STORAGE_HANDLER = "org.apache.iceberg.mr.hive.HiveIcebergStorageHandler";
+  static final String PURGE = "external.table.purge";
+
+  /** The classes with which Hive reads and writes an Iceberg table. */
+  static final StorageFormat FORMAT =
+      new StorageFormat(
+          StorageFormat.Kind.UNSUPPORTED,
+          "org.apache.iceberg.mr.hive.HiveIcebergInputFormat",
+          "org.apache.iceberg.mr.hive.HiveIcebergOutputFormat",
+          "org.apache.iceberg.mr.hive.HiveIcebergSerDe",
+          Map.of());
+
+  /** Longest parameter value that the databases of all metastores can store. */
+  private static final int MAX_VALUE_LENGTH = 32_672;
+
+  /** Parameters, in lower case, that belong to the metastore and not to Iceberg's metadata. */
+  private static final Set<String> METASTORE_ONLY =
+      Set.of(
+          "external",
+          "translated_to_external",
+          "transactional",
+          "transactional_properties",
+          "objcapabilities",
+          "storage_handler",
+          "table_type",
+          "metadata_location",
+          "previous_metadata_location",
+          "bucketing_version",
+          "column_stats_accurate",
+          "numfiles",
+          "numfileserasurecoded",
+          "numpartitions",
+          "numrows",
+          "rawdatasize",
+          "totalsize",
+          "last_modified_by",
+          "last_modified_time",
+          "transient_lastddltime");
+
+  private MetastoreEntry() {}
+
+  /**
+   * Returns whether a parameter is kept only in the metastore. Properties of these names in a
+   * metadata file are never copied into the metastore, because a user who can write that file could
+   * otherwise remove the table's tags.
+   */
+  static boolean isMetastoreOnly(String parameter) {
+    return METASTORE_ONLY.contains(parameter.toLowerCase(Locale.ROOT))
+        || TableTags.isKey(parameter);
+  }
+
+  /** Returns the name that Iceberg uses for a parameter of the metastore. */
+  static String propertyName(String parameter) {
+    return parameter.equals(PURGE) ? TableProperties.GC_ENABLED : parameter;
+  }
+
+  private static String parameterName(String property) {
+    return property.equals(TableProperties.GC_ENABLED) ? PURGE : property;
+  }
+
+  /**
+   * Returns a table's parameters after a commit. Parameters that the commit does not concern stay.
+   *
+   * @param stored the parameters before the commit
+   * @param base the metadata before the commit; null for a new table
+   * @param metadataFile the location of the file that contains {@code next}
+   */
+  static Map<String, String> parameters(
+      Map<String, String> stored,
+      @Nullable TableMetadata base,
+      TableMetadata next,
+      String metadataFile) {
+    Map<String, String> parameters = new HashMap<>(stored);
+    copyChangedProperties(base == null ? Map.of() : base.properties(), next, parameters);
+    parameters.put("table_type", "ICEBERG");
+    put(parameters, "previous_metadata_location", stored.get(IcebergTables.METADATA_LOCATION));
+    parameters.put(IcebergTables.METADATA_LOCATION, metadataFile);
+    put(parameters, TableProperties.UUID, next.uuid());
+    put(parameters, TableProperties.CURRENT_SCHEMA, SchemaParser.toJson(next.schema()));
+    put(
+        parameters,
+        TableProperties.DEFAULT_PARTITION_SPEC,
+        next.spec().isPartitioned() ? PartitionSpecParser.toJson(next.spec()) : null);
+    put(
+        parameters,
+        TableProperties.DEFAULT_SORT_ORDER,
+        next.sortOrder().isSorted() ? SortOrderParser.toJson(next.sortOrder()) : null);
+    parameters.put(TableProperties.SNAPSHOT_COUNT, Integer.toString(next.snapshots().size()));
+    describeSnapshot(next.currentSnapshot(), parameters);
+    // Hive would answer count(*), min and max from statistics that are marked as accurate.
+    parameters.remove(AccurateStatistics.PARAMETER);
+    return parameters;
+  }
+
+  private static void copyChangedProperties(
+      Map<String, String> before, TableMetadata next, Map<String, String> parameters) {
+    for (String name : before.keySet()) {
+      if (!next.properties().containsKey(name) && !isMetastoreOnly(name)) {
+        parameters.remove(parameterName(name));
+      }
+    }
+    next.properties()
+        .forEach(
+            (name, value) -> {
+              if (!value.equals(before.get(name)) && !isMetastoreOnly(name)) {
+                put(parameters, parameterName(name), value);
+              }
+            });
+  }
+
+  private static void describeSnapshot(@Nullable Snapshot current, Map<String, String> parameters) {
+    if (current == null) {
+      parameters.remove(TableProperties.CURRENT_SNAPSHOT_ID);
+      parameters.remove(TableProperties.CURRENT_SNAPSHOT_TIMESTAMP);
+      parameters.remove(TableProperties.CURRENT_SNAPSHOT_SUMMARY);
+      parameters.put(StatisticsStore.FILE_COUNT, "0");
+      parameters.put(StatisticsStore.ROW_COUNT, "0");
+      parameters.put(StatisticsStore.TOTAL_SIZE, "0");
+      return;
+    }
+    Map<String, String> summary = current.summary() == null ? Map.of() : current.summary();
+    parameters.put(TableProperties.CURRENT_SNAPSHOT_ID, Long.toString(current.snapshotId()));
+    parameters.put(
+        TableProperties.CURRENT_SNAPSHOT_TIMESTAMP, Long.toString(current.timestampMillis()));
+    put(
+        parameters,
+        TableProperties.CURRENT_SNAPSHOT_SUMMARY,
+        JsonUtil.mapper().valueToTree(summary).toString());
+    put(parameters, StatisticsStore.FILE_COUNT, summary.get(SnapshotSummary.TOTAL_DATA_FILES_PROP));
+    put(parameters, StatisticsStore.ROW_COUNT, summary.get(SnapshotSummary.TOTAL_RECORDS_PROP));
+    put(parameters, StatisticsStore.TOTAL_SIZE, summary.get(SnapshotSummary.TOTAL_FILE_SIZE_PROP));
+  }
+
+  /** Sets a parameter, or removes it if the value is null or too long for the metastore. */
+  private static void put(Map<String, String> parameters, String name, @Nullable String value) {
+    if (value == null || value.length() > MAX_VALUE_LENGTH) {
+      parameters.remove(name);
+    } else {
+      parameters.put(name, value);
+    }
+  }
+
+  /** Returns the current columns. The metastore gets STRING for types that Hive does not have. */
+  static List<Column> columns(TableMetadata metadata) {
+    return IcebergTypes.columns(metadata.schema()).stream()
+        .map(
+            column ->
+                column.type() instanceof DataType.UnsupportedType
+                    ? new Column(column.name(), DataType.STRING, column.comment())
+                    : column)
+        .toList();
+  }
+}

@@ -1,0 +1,303 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableVersion;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.metastore.model.MetastoreObjects;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.hadoop.hive.metastore.api.Table;
+import org.apache.iceberg.LocationProviders;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.TableOperations;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.io.LocationProvider;
+import org.apache.thrift.TException;
+import org.apache.thrift.transport.TTransportException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and replaces the metadata of one Iceberg table for Iceberg's library. A commit writes a new
+ * metadata file and then stores the file's location in the metastore. One instance serves one
+ * statement.
+ */
+final class MetastoreOperations implements TableOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(MetastoreOperations.class);
+
+  /** Matches the path of a metadata file. The group is the number of the commit. */
+  private static final Pattern VERSIONED_FILE = Pattern.compile(".*/([0-9]{1,9})-[^/]*");
+
+  /** The step of a commit that makes a new metadata file the current one in the metastore. */
+  interface Publisher {
+    /**
+     * @param base null if the table was no Iceberg table before
+     * @throws CommitFailedException if {@code base} is not the current metadata any more
+     */
+    void publish(@Nullable TableMetadata base, TableMetadata next, String metadataFile);
+  }
+
+  private final IcebergCatalog catalog;
+  private final String hdfsUser;
+  private final TableName name;
+  private final String location;
+  private final FileIO files;
+  private final Publisher publisher;
+
+  /** Null until the table has been read or created. */
+  private volatile @Nullable TableMetadata current;
+
+  /**
+   * @param location the table's location in the metastore, in normal form
+   */
+  MetastoreOperations(
+      IcebergCatalog catalog,
+      String hdfsUser,
+      TableName name,
+      String location,
+      Publisher publisher) {
+    this.catalog = catalog;
+    this.hdfsUser = hdfsUser;
+    this.name = name;
+    this.location = location;
+    this.files = catalog.files(hdfsUser, name, location);
+    this.publisher = publisher;
+  }
+
+  /** Returns the table's location in the metastore, which need not be the one in its metadata. */
+  String location() {
+    return location;
+  }
+
+  @Override
+  public @Nullable TableMetadata current() {
+    return current;
+  }
+
+  @Override
+  public @Nullable TableMetadata refresh() {
+    return current == null ? null : refreshFrom(catalog.loadEntry(name));
+  }
+
+  /**
+   * Reads the metadata that an entry of the metastore refers to.
+   *
+   * @throws NyalaException STALE_SNAPSHOT if the name now belongs to another table
+   */
+  TableMetadata refreshFrom(Table entry) {
+    TableMetadata before = current;
+    TableMetadata read = read(entry);
+    if (before != null && before.metadataFileLocation().equals(read.metadataFileLocation())) {
+      return before;
+    }
+    if (before != null && before.uuid() != null && !before.uuid().equals(read.uuid())) {
+      throw replacedError();
+    }
+    current = read;
+    return read;
+  }
+
+  private TableMetadata read(Table entry) {
+    TableSnapshot table = MetastoreObjects.table(entry, 0);
+    if (!table.isIceberg() || !catalog.normalize(table.location()).equals(location)) {
+      throw replacedError();
+    }
+    return catalog.tables().open(hdfsUser, table, TableVersion.CURRENT).metadata();
+  }
+
+  private NyalaException replacedError() {
+    return new NyalaException(
+        ErrorCode.STALE_SNAPSHOT,
+        "Table " + name + " was replaced or moved while the statement ran; run it again");
+  }
+
+  @Override
+  public void commit(@Nullable TableMetadata base, TableMetadata next) {
+    if (!Objects.equals(base, current)) {
+      throw new CommitFailedException("Table %s has changed", name);
+    }
+    if (next.equals(base)) {
+      return;
+    }
+    String file = metadataFileLocation(next, fileName(base, next));
+    TableMetadata written = TableMetadataParser.fromJson(file, TableMetadataParser.toJson(next));
+    try {
+      TableMetadataParser.write(next, files.newOutputFile(file));
+      publishOrConfirm(base, next, file);
+    } catch (CommitStateUnknownException e) {
+      throw e; // the new file may be the current one, so it must stay
+    } catch (RuntimeException e) {
+      deleteQuietly(file);
+      throw e;
+    }
+    current = written;
+    if (base != null) {
+      deleteOldMetadataFiles(base, next);
+    }
+  }
+
+  private static String fileName(@Nullable TableMetadata base, TableMetadata next) {
+    Matcher previous = VERSIONED_FILE.matcher(base == null ? "" : base.metadataFileLocation());
+    int version = previous.matches() ? Integer.parseInt(previous.group(1)) + 1 : 0;
+    String codec =
+        next.property(
+            TableProperties.METADATA_COMPRESSION, TableProperties.METADATA_COMPRESSION_DEFAULT);
+    return String.format(
+        Locale.ROOT,
+        "%05d-%s%s",
+        version,
+        UUID.randomUUID(),
+        TableMetadataParser.getFileExtension(codec));
+  }
+
+  /**
+   * Publishes a metadata file. The metastore may have stored a change although its call has failed,
+   * so the table is read again after each failed call.
+   */
+  private void publishOrConfirm(@Nullable TableMetadata base, TableMetadata next, String file) {
+    try {
+      publisher.publish(base, next, file);
+    } catch (NyalaException e) {
+      if (!(e.getCause() instanceof TException cause)) {
+        throw e; // no change was sent
+      }
+      boolean isPublished;
+      try {
+        isPublished = isPublished(file, next);
+      } catch (RuntimeException unreadable) {
+        e.addSuppressed(unreadable);
+        throw new CommitStateUnknownException(e);
+      }
+      if (isPublished) {
+        LOG.info("A commit to {} has succeeded despite this error: {}", name, e.getMessage());
+      } else if (cause instanceof TTransportException) {
+        throw new CommitStateUnknownException(e); // the metastore may still be working on the call
+      } else if (MetastoreCommits.isConflict(cause)) {
+        throw new CommitFailedException(e, "Table %s has changed", name);
+      } else {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Returns whether a metadata file is the table's current one, or whether a later commit has built
+   * on it.
+   */
+  private boolean isPublished(String file, TableMetadata content) {
+    Optional<Table> entry = catalog.findEntry(name);
+    if (entry.isEmpty() && current == null) {
+      return false;
+    }
+    TableSnapshot table = MetastoreObjects.table(entry.orElseThrow(this::replacedError), 0);
+    if (!table.isIceberg()) {
+      return false;
+    }
+    if (file.equals(table.parameters().get(IcebergTables.METADATA_LOCATION))) {
+      return true;
+    }
+    TableMetadata latest = catalog.tables().open(hdfsUser, table, TableVersion.CURRENT).metadata();
+    TableMetadata base = current;
+    if (base == null) {
+      return content.uuid().equals(latest.uuid());
+    }
+    Set<String> history = new HashSet<>(Set.of(latest.metadataFileLocation()));
+    latest.previousFiles().forEach(previous -> history.add(previous.file()));
+    if (!history.contains(file) && !history.contains(base.metadataFileLocation())) {
+      throw new IllegalStateException("the metadata log does not reach back to this commit");
+    }
+    return history.contains(file);
+  }
+
+  /** Deletes the files that have left the metadata log, if the table's properties ask for that. */
+  private void deleteOldMetadataFiles(TableMetadata base, TableMetadata next) {
+    if (next.propertyAsBoolean(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false)) {
+      String directory = metadataFileLocation(next, "");
+      base.previousFiles().stream()
+          .filter(entry -> !next.previousFiles().contains(entry))
+          .map(TableMetadata.MetadataLogEntry::file)
+          // A forged log could name any file, for example one of a table below this table.
+          .filter(file -> file.startsWith(directory) && file.indexOf('/', directory.length()) < 0)
+          .filter(file -> file.endsWith(".metadata.json"))
+          .forEach(this::deleteQuietly);
+    }
+  }
+
+  private void deleteQuietly(String file) {
+    try {
+      files.deleteFile(file);
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot delete the unused metadata file {}: {}", file, e.getMessage());
+    }
+  }
+
+  /**
+   * Returns false, so that the library deletes its new manifests after every failure except {@link
+   * CommitStateUnknownException}.
+   */
+  @Override
+  public boolean requireStrictCleanup() {
+    return false;
+  }
+
+  @Override
+  public FileIO io() {
+    return files;
+  }
+
+  @Override
+  public String metadataFileLocation(String fileName) {
+    return metadataFileLocation(current, fileName);
+  }
+
+  private String metadataFileLocation(@Nullable TableMetadata metadata, String fileName) {
+    return configuredDirectory(metadata, TableProperties.WRITE_METADATA_LOCATION)
+            .orElse(location + "/metadata")
+        + "/"
+        + fileName;
+  }
+
+  /**
+   * Returns the provider of locations for new data files. It gets only selected properties, because
+   * others name a class to load or a directory outside of the table.
+   */
+  @Override
+  public LocationProvider locationProvider() {
+    TableMetadata metadata = current;
+    Map<String, String> properties = new HashMap<>();
+    configuredDirectory(metadata, TableProperties.WRITE_DATA_LOCATION)
+        .ifPresent(directory -> properties.put(TableProperties.WRITE_DATA_LOCATION, directory));
+    if (metadata != null
+        && metadata.propertyAsBoolean(TableProperties.OBJECT_STORE_ENABLED, false)) {
+      properties.put(TableProperties.OBJECT_STORE_ENABLED, "true");
+    }
+    return LocationProviders.locationsFor(location, properties);
+  }
+
+  /** Returns the directory that a property names, if it is below the table's location. */
+  private Optional<String> configuredDirectory(@Nullable TableMetadata metadata, String property) {
+    String directory = metadata == null ? null : metadata.properties().get(property);
+    try {
+      return Optional.ofNullable(directory)
+          .map(catalog::normalize)
+          .filter(normal -> normal.startsWith(location + "/"));
+    } catch (NyalaException e) {
+      return Optional.empty(); // the directory is in a file system that tables cannot use
+    }
+  }
+}
