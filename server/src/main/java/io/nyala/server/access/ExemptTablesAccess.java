@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Exempts some tables from access control: those that belong to the statement's own user and that
- * policies cannot refer to. All other requests go to the decorated access control.
+ * Exempts some tables from access control: tables that belong to the statement's user and that
+ * policies cannot refer to, such as temporary tables. All other requests go to the decorated access
+ * control.
  *
  * @param exempt accepts the names of exempt tables; no database of the catalog can have these names
  */

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A table that exists for one statement only and shows files as rows. No policy can name this
+ * A table that exists for one statement only and shows files as rows. No policy can refer to this
  * table, so the statement must check beforehand that its user may read the files. All other tables
  * are looked up in the catalog and checked against the policies as usual.
  */

@@ -71,7 +71,10 @@ public record OwnedAccess(AccessControl policies, Owners owners) implements Acce
                 .anyMatch(request -> isAllowed(context, request)));
   }
 
-  /** Looks up all tables that the user owns in a database with one call. */
+  /**
+   * Returns the objects that are visible by policy or by ownership. The tables that the user owns
+   * in a database are looked up with one call.
+   */
   @Override
   public <T extends SecurableObject> List<T> visible(AccessContext context, List<T> objects) {
     List<T> visible = policies.visible(context, objects);

@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Adds the policies on tags that are stored in the parameters of tables. Looks up the tags only
- * after the policies on names have allowed the request, so that the answer does not reveal whether
- * a table exists.
+ * Adds tag-based policies for the tags that are stored in table parameters. Looks up the tags only
+ * after the resource-based policies have allowed the request, so that the answer does not reveal
+ * whether a table exists.
  *
  * @param catalog finds tables as the statement sees them; may block
  */

@@ -18,7 +18,7 @@ public final class TemporaryFunctions {
   private final CopyOnWriteArrayList<String> jars = new CopyOnWriteArrayList<>();
   private final Map<String, StoredFunction> byName = new ConcurrentSkipListMap<>();
 
-  /** Adds jars, in which functions that are created later find their classes. */
+  /** Adds jars to the class path of the functions that the session creates later. */
   public void addJars(List<String> locations) {
     locations.forEach(jars::addIfAbsent);
     if (jars.size() > MAX_JARS) {

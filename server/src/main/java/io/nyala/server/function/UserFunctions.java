@@ -9,8 +9,8 @@ import io.nyala.storage.metastore.StoredFunction;
 
 /**
  * The services that find and run user-defined functions on the coordinator: the store that keeps
- * their definitions, the digests of their jars, and the worker processes, which the coordinator
- * asks for the types and descriptions of functions. Thread-safe.
+ * their definitions, the digests of their jars, and the worker processes, from which the
+ * coordinator gets the types and descriptions of functions. Thread-safe.
  */
 public record UserFunctions(FunctionStore store, FileDigests jars, UserFunctionWorkers workers) {
 

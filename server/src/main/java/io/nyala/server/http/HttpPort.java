@@ -31,9 +31,9 @@ public final class HttpPort {
    * loopback address, or if the site file allows it.
    *
    * @param listener the port's name in {@link TlsKeys#LISTENERS}
-   * @param port configuration key that names the port in error messages
-   * @param cleartext configuration key that says where clear text is allowed, {@code loopback} or
-   *     {@code any}
+   * @param port configuration key of the port, for error messages
+   * @param cleartext configuration key that defines where clear text is allowed, {@code loopback}
+   *     or {@code any}
    * @throws NyalaException INVALID_CONFIGURATION if other hosts could connect without TLS, or if
    *     the key store cannot be used
    */
@@ -67,8 +67,8 @@ public final class HttpPort {
    * Adds the port to a server that has not started.
    *
    * @param tls empty for clear text
-   * @param connections connections that may be open at a time; further ones wait until an open one
-   *     ends, as idle ones do after a time
+   * @param connections maximum number of open connections; further clients wait until a connection
+   *     is closed or reaches its idle timeout
    */
   public static ServerConnector addConnector(
       Server server, String host, int port, Optional<ServerTls> tls, int connections) {
@@ -77,7 +77,8 @@ public final class HttpPort {
     http.setRequestHeaderSize(MAX_HEADER_BYTES);
     ServerConnector connector;
     if (tls.isPresent()) {
-      // Jetty need not check host names: the client checks the name by which it called
+      // The argument turns off Jetty's check of the requested host name (SNI). Clients verify the
+      // host name against the certificate themselves.
       http.addCustomizer(new SecureRequestCustomizer(false));
       connector =
           new ServerConnector(

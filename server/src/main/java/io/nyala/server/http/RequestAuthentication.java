@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * without these two, the cookie from an earlier login.
  *
  * <p>Browsers attach cookies to requests of any site. To prevent cross-site request forgery, a
- * cookie counts only for requests that change nothing, or together with a header that pages of
+ * cookie is accepted only for requests that change nothing, or together with a header that pages of
  * other sites cannot add without permission. Thread-safe.
  */
 public final class RequestAuthentication {
@@ -104,7 +104,7 @@ public final class RequestAuthentication {
     response.getHeaders().add(HttpHeader.WWW_AUTHENTICATE, value);
   }
 
-  /** Returns a text that tells users how they can log in. */
+  /** Returns the sentence for error responses that lists the ways to log in. */
   public String loginAdvice() {
     return schemes.stream().map(HttpScheme::advice).collect(joining("; or ", "Log in ", "."));
   }

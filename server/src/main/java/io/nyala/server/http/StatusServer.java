@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class StatusServer implements AutoCloseable {
   /**
    * JSON member of the status: directories of databases that other users can read directly in HDFS.
-   * Only administrators see it, because it reveals which databases exist and how to read them
-   * without asking a policy.
+   * Only administrators see it, because it reveals which databases exist and where they can be read
+   * without a policy check.
    */
   public static final String READABLE_DIRECTORIES = "readableWithoutPolicies";
 

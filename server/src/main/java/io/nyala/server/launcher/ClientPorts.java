@@ -94,7 +94,7 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
-  /** Returns the port numbers, by the names that the process reports. */
+  /** Returns the port numbers by listener name: thrift, thrift-ldap and thrift-http. */
   Map<String, Integer> numbers() {
     return Map.copyOf(portNumbers);
   }
@@ -250,7 +250,7 @@ final class ClientPorts implements AutoCloseable {
   static Set<QualityOfProtection> allowedProtections(SiteConfiguration configuration) {
     String names = configuration.get(CoordinatorKeys.PROTECTIONS);
     if (names.isBlank()) {
-      boolean hidden = // other hosts cannot eavesdrop
+      boolean hidden =
           Loopback.isLoopbackHost(configuration.get(ProcessKeys.BIND_HOST))
               || ServerTls.of(configuration, "thrift").isPresent();
       return hidden

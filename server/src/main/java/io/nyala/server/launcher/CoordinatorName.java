@@ -41,7 +41,7 @@ final class CoordinatorName {
     return address.isAnyLocalAddress() || address.isLoopbackAddress() ? localHostName() : bound;
   }
 
-  /** Returns the name of the machine, even if no name service knows it. */
+  /** Returns the name of the machine, even if the name cannot be resolved. */
   private static String localHostName() throws IOException {
     try {
       return InetAddress.getLocalHost().getHostName();

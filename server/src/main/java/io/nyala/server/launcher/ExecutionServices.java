@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
 final class ExecutionServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutionServices.class);
 
-  /** Number of large results that idle clients can leave on disk at the same time. */
+  /** The disk space for results is divided by this number to get the limit for one result. */
   private static final int MAX_LARGE_RESULTS_ON_DISK = 10;
 
   /**
-   * Time without a fetch after which a query stops waiting for its client. Programs need less than
-   * this to process the rows of one fetch.
+   * Time without a fetch after which a query stops waiting for its client and spills rows to disk.
+   * Client programs normally need less time than this to process the rows of one fetch.
    */
   private static final Duration SLOW_CLIENT_TIMEOUT = Duration.ofSeconds(5);
 

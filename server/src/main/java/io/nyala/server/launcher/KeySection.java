@@ -8,6 +8,7 @@ import java.util.Set;
  * A group of configuration keys that one component declares.
  *
  * @param title heading in the reference
- * @param processes names of the processes that read the keys, as the launcher calls them
+ * @param processes names of the processes that read the keys, as used on the command line:
+ *     coordinator, executor or policy-admin
  */
 record KeySection(String title, Set<String> processes, List<ConfigKey<?>> keys) {}

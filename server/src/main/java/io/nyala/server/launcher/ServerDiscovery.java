@@ -23,7 +23,12 @@ record ServerDiscovery(SiteConfiguration configuration, ServicePrincipal princip
   /** The version of Hive that {@code hiveserver2 --deregister} looks for. */
   private static final String HIVE_VERSION = "4.0.1";
 
-  /** A ZooKeeper node to create. */
+  /**
+   * A ZooKeeper node to create.
+   *
+   * @param name the node's name, to which ZooKeeper appends a sequence number
+   * @param text the node's content: the settings of the port
+   */
   record Entry(String namespace, String name, String text) {}
 
   /**

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Stores the valid delegation tokens in ZooKeeper: a digest and a time for each, but no secrets.
- * The tokens of one owner are the children of one node. They can thus be counted without being
- * listed, and no list grows beyond what ZooKeeper can return.
+ * Stores the valid delegation tokens in ZooKeeper: a digest and an expiry time for each, but no
+ * secrets. The tokens of one owner are the children of one node. They can thus be counted without
+ * being listed, and no list grows beyond what ZooKeeper can return.
  */
 final class TokenRegister implements DelegationTokens.Register {
   private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);

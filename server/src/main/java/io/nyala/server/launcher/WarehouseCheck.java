@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether users can read the files of tables directly in HDFS. Such users bypass all
- * policies.
+ * Checks whether users can read the files of tables directly in HDFS. Reading files directly
+ * bypasses all policies.
  */
 final class WarehouseCheck {
   static final ConfigKey<String> MODE =
@@ -68,9 +68,9 @@ final class WarehouseCheck {
    * calling thread; otherwise it runs in the background.
    *
    * @param user short name of the service's user
-   * @param found receives the exposed directories, each with who can read it
-   * @throws NyalaException INVALID_CONFIGURATION if there are exposed directories and the
-   *     configuration refuses them
+   * @param found receives the exposed directories, each with the users or groups that can read it
+   * @throws NyalaException INVALID_CONFIGURATION if there are exposed directories and {@link #MODE}
+   *     is refuse
    */
   static void start(
       SiteConfiguration configuration,

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What metadata calls need to know about the catalog. Returns all objects; the caller filters those
- * that the user may see. Thread-safe; may block on the metastore and throw METASTORE_ERROR.
+ * Provides the catalog contents for the protocol's metadata calls, such as GetTables. Results are
+ * not filtered by access rights; the caller must remove the objects that the user may not see.
+ * Thread-safe; may block on the metastore and throw METASTORE_ERROR.
  */
 public interface CatalogListing {
   /** Returns the names of all databases, sorted. */
@@ -30,6 +31,6 @@ public interface CatalogListing {
   /** Returns the tables that have a foreign key to {@code parent}. */
   List<TableName> tablesReferencing(TableName parent);
 
-  /** What is known about a table without loading it. */
+  /** The properties of a table that are available without loading it. */
   record ListedTable(TableName name, TableKind kind, String comment) {}
 }

@@ -30,7 +30,8 @@ final class KeyListing {
   }
 
   /**
-   * Returns the table that a client names; empty if it names none.
+   * Builds a table name from the arguments of a metadata call; empty if the table argument is null
+   * or empty.
    *
    * @param schema null or empty for the session's database
    */
@@ -86,8 +87,8 @@ final class KeyListing {
 
   /**
    * Returns the tables whose foreign keys refer to a table, except those that are hidden behind a
-   * temporary table of the same name. Listing the temporary table here would reveal the keys of the
-   * hidden table.
+   * temporary table of the same name. Such a name would resolve to the temporary table, which needs
+   * no access check, and the result would reveal the keys of the hidden table.
    */
   private List<TableName> tablesReferencing(TableName parent) {
     return catalog.tablesReferencing(parent).stream()

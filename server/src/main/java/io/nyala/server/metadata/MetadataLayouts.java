@@ -100,20 +100,34 @@ final class MetadataLayouts {
 
   static final ResultSchema CROSS_REFERENCE =
       schema(
-          "PKTABLE_CAT", STRING,
-          "PKTABLE_SCHEM", STRING,
-          "PKTABLE_NAME", STRING,
-          "PKCOLUMN_NAME", STRING,
-          "FKTABLE_CAT", STRING,
-          "FKTABLE_SCHEM", STRING,
-          "FKTABLE_NAME", STRING,
-          "FKCOLUMN_NAME", STRING,
-          "KEQ_SEQ", INT,
-          "UPDATE_RULE", INT,
-          "DELETE_RULE", INT,
-          "FK_NAME", STRING,
-          "PK_NAME", STRING,
-          "DEFERRABILITY", INT);
+          "PKTABLE_CAT",
+          STRING,
+          "PKTABLE_SCHEM",
+          STRING,
+          "PKTABLE_NAME",
+          STRING,
+          "PKCOLUMN_NAME",
+          STRING,
+          "FKTABLE_CAT",
+          STRING,
+          "FKTABLE_SCHEM",
+          STRING,
+          "FKTABLE_NAME",
+          STRING,
+          "FKCOLUMN_NAME",
+          STRING,
+          "KEQ_SEQ", // HiveServer2 misspells KEY_SEQ in this result.
+          INT,
+          "UPDATE_RULE",
+          INT,
+          "DELETE_RULE",
+          INT,
+          "FK_NAME",
+          STRING,
+          "PK_NAME",
+          STRING,
+          "DEFERRABILITY",
+          INT);
 
   private MetadataLayouts() {}
 

@@ -10,16 +10,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name pattern of a metadata call, interpreted as HiveServer2 does. Null and the empty text match
- * everything.
+ * A name pattern of a metadata call, interpreted as HiveServer2 does. Null and the empty string
+ * match everything.
  *
  * <ul>
  *   <li>Databases and tables, as the metastore matches them: {@code %} and {@code *} stand for any
  *       run of characters, {@code _} and {@code .} for one character, {@code |} separates
  *       alternatives.
  *   <li>Columns and functions: a Java regular expression, in which {@code %} and {@code _} keep
- *       JDBC's meaning. A name that matches the text as a plain JDBC pattern matches too, because
- *       tools pass names such as {@code a+b} without escapes.
+ *       JDBC's meaning. A name that matches the pattern when it is read as a plain JDBC pattern is
+ *       accepted too, because tools pass names such as {@code a+b} without escapes.
  * </ul>
  *
  * <p>A backslash makes {@code %} and {@code _} plain characters. The matcher never backtracks,

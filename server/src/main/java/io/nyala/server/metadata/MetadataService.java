@@ -53,11 +53,10 @@ public final class MetadataService {
 
   /**
    * Checks that a session may begin in a database, which its user must be able to see. Every user
-   * may begin in {@code default}, because drivers do so unless told otherwise; the policies still
-   * decide which of its tables are visible.
+   * may begin in {@code default}, because drivers use it if the URL has no database; the policies
+   * still decide which of its tables are visible.
    *
-   * @throws NyalaException DATABASE_NOT_FOUND if the database does not exist or the user may not
-   *     see it
+   * @throws NyalaException DDL_FAILED if the database does not exist or the user may not see it
    */
   public void requireDatabase(Session session, String database) {
     String name = database.toLowerCase(Locale.ROOT);

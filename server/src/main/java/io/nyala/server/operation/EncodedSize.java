@@ -66,7 +66,10 @@ final class EncodedSize {
     return bytes;
   }
 
-  /** Returns the actual length of a text, and an upper bound for each value of another type. */
+  /**
+   * Estimates the size of a nested value, or of one of its parts, when it is printed as JSON.
+   * Strings count with their actual length, and other scalar values with an upper bound.
+   */
   private static long encodedBytes(DataType type, VectorView view, int position) {
     if (view.isNull(position)) {
       return MAX_FIXED_TYPE_TEXT_BYTES;

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The log lines that a client shows while its statement runs. Its size is limited: at the limit, a
- * last line says that further lines are left out. Thread-safe.
+ * final warning line states that further lines are left out. Thread-safe.
  */
 public final class OperationLog {
   private static final int MAX_LINES = 10_000;

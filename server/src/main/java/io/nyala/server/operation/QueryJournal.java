@@ -35,7 +35,7 @@ public final class QueryJournal {
    * @param statement the first {@value #MAX_CHARACTERS} characters of the text
    * @param endedAtMillis 0 while the statement runs
    * @param errorCode name of the error's code, empty without an error
-   * @param profile what the statement cost on the executors; empty if it ran on none, or if the
+   * @param profile the execution profile; empty if the statement ran on no executor, or if the
    *     profile was dropped
    */
   public record QueryRecord(

@@ -6,12 +6,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory and disk space where the rows of all results wait for their clients. Rows go to disk
- * when memory is short or a client is slow, so that results left open do not block other clients.
+ * The memory and disk space that buffer the rows of all results until their clients fetch them.
+ * Rows go to disk when memory is short or a client is slow, so that results left open do not block
+ * other clients.
  *
  * @param disk null if all rows must stay in memory
  * @param diskBytes disk space that one result may use
- * @param slowClientTimeout time without a fetch after which a query no longer waits for its client
+ * @param slowClientTimeout time without a fetch after which a query stops waiting for its client
+ *     and spills rows to disk
  */
 public record ResultMemory(
     MemoryContext memory, @Nullable SpillSpace disk, long diskBytes, Duration slowClientTimeout) {

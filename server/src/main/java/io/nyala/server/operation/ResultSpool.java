@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers the rows of a result between the query and the client. Rows are addressed by their offset
- * in the result. A client can fetch the same offset again until it has fetched rows beyond it and
- * the memory is needed.
+ * in the result. Rows are released only after the client has fetched later rows and their memory is
+ * needed. Until then, the client can fetch the same offset again.
  *
  * <p>Backpressure: the producer waits while the buffer is full. If the results of all clients
- * together take nearly all memory, one batch is enough to make the producer wait. If the client
- * does not fetch for a while, the producer stops waiting and writes further rows to disk. A first
- * batch that finds no memory goes to disk, too. Thread-safe; one producer.
+ * together take nearly all memory, the producer waits as soon as one batch is buffered. If the
+ * client does not fetch for a while, the producer stops waiting and writes further rows to disk. A
+ * batch is also written to disk if the buffer is empty and no memory can be reserved. Thread-safe;
+ * one producer.
  */
 public final class ResultSpool implements ResultConsumer {
   private final ResultSchema schema;
@@ -81,7 +82,7 @@ public final class ResultSpool implements ResultConsumer {
   @GuardedBy("lock")
   private @Nullable NyalaException failure;
 
-  /** A batch in memory, or its place on disk. */
+  /** A batch in memory, or its location on disk. */
   private record SpooledBatch(
       long offset,
       int rows,
@@ -176,7 +177,8 @@ public final class ResultSpool implements ResultConsumer {
         memory.reserve(size); // throws if the memory cannot be reserved
         return storeInMemory(batch, size);
       }
-      // after a failed attempt to use the disk, only a fetch can make room
+      // If the client is slow and the batch could not be written to disk, only a fetch can make
+      // room. The value 0 waits without a timeout.
       long rest = clientIsSlow ? 0 : (slowClientTimeoutNanos - waited) / 1_000_000 + 1;
       lock.wait(disk == null ? 0 : rest);
     }
@@ -294,8 +296,8 @@ public final class ResultSpool implements ResultConsumer {
     synchronized (lock) {
       lastFetchNanos = System.nanoTime();
       clientIsSlow = false;
-      // a client that asks for this offset has the rows before it, so a waiting producer may
-      // drop them
+      // A request for this offset proves that the client has received the earlier rows, so a
+      // waiting producer may drop them
       acknowledgedOffset = Math.max(acknowledgedOffset, Math.min(offset, producedRows));
       if (memory.isNearLimit()) {
         dropAcknowledgedBatches();

@@ -35,7 +35,7 @@ final class RetriedStatements {
         .operation();
   }
 
-  /** Forgets an operation that is closed or whose handle the client has used. */
+  /** Stops tracking an operation that is closed or whose handle the client has used. */
   void remove(Operation operation) {
     lastRequests.computeIfPresent(
         operation.session(), (session, known) -> known.operation() == operation ? null : known);

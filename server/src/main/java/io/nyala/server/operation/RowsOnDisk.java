@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores batches of one result on disk, encrypted with a key that only this object knows. Deletes a
+ * Stores batches of one result on disk, encrypted with a key that exists only in memory. Deletes a
  * file as soon as all of its batches were dropped. Methods block on the disk. Not thread-safe.
  */
 final class RowsOnDisk implements AutoCloseable {
@@ -111,7 +111,7 @@ final class RowsOnDisk implements AutoCloseable {
   VectorBatch read(BatchLocation place) {
     SpillFile.Block block = place.spoolFile.file.readBlocking(place.block, place.position);
     if (block == null) {
-      throw new IllegalStateException("a file of results ends before its last batch");
+      throw new IllegalStateException("A spill file of a result ends before the requested batch");
     }
     return block.batch();
   }

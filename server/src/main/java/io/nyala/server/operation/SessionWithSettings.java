@@ -8,7 +8,10 @@ import io.nyala.server.statement.TemporaryTables;
 import io.nyala.spi.security.UserIdentity;
 import java.util.Set;
 
-/** Presents a session to a statement that has settings of its own. */
+/**
+ * A view of a session whose settings are overlaid with the settings that the client sent for one
+ * statement.
+ */
 record SessionWithSettings(StatementSession session, SessionSettings settings)
     implements StatementSession {
   @Override

@@ -8,8 +8,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * <p>Thrift's Java clients number their calls from 1. Hive's driver uses one Thrift client for a
  * session and makes one call at a time, so a call repeats the number of the previous call only if
  * the driver sends it again. A program that creates a new Thrift client for each call, or takes one
- * from a pool, sends equal numbers with different calls. Its numbers are ignored for the rest of
- * the session. Thread-safe.
+ * from a pool, sends equal numbers with different calls. Once that is detected, sequence numbers
+ * are ignored for the rest of the session. Thread-safe.
  */
 public final class CallSequence {
   @GuardedBy("this")

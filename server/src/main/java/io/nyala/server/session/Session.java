@@ -152,7 +152,7 @@ public final class Session implements StatementSession {
     return definitions;
   }
 
-  /** Returns what the client reported about itself, for display only. */
+  /** Returns the properties that the client sent with SetClientInfo, for display only. */
   public Map<String, String> clientInfo() {
     return clientInfo;
   }

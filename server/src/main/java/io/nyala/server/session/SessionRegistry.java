@@ -74,7 +74,7 @@ public final class SessionRegistry {
             ErrorCode.QUEUE_FULL,
             "The server has "
                 + sessions.size()
-                + " open sessions, its limit ("
+                + " open sessions and has reached its limit ("
                 + SessionLimits.TOTAL.name()
                 + "). Try again later.");
       }

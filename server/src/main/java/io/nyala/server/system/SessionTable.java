@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Shows open sessions as rows of a system table. */
+/** Defines the columns of {@code sys.sessions} and converts open sessions to its rows. */
 final class SessionTable {
   static final List<Column> COLUMNS =
       List.of(

@@ -34,7 +34,7 @@ final class ColumnarRowSet extends TRowSet {
   @Override
   public void write(TProtocol protocol) throws TException {
     if (!(protocol.getTransport() instanceof ReplyBuffer reply)) {
-      throw new TException("row sets are written into replies only");
+      throw new TException("A ColumnarRowSet can only be written to a ReplyBuffer");
     }
     protocol.writeStructBegin(ROW_SET);
     protocol.writeFieldBegin(START_OFFSET_FIELD);

@@ -7,7 +7,10 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.List;
 
-/** Turns log lines into the one-column result that FetchResults returns for fetchType 1. */
+/**
+ * Turns log lines into the one-column result that FetchResults returns for fetchType 1, which
+ * requests the operation's log.
+ */
 final class LogRows {
   private static final ResultSchema SCHEMA =
       new ResultSchema(

@@ -30,7 +30,7 @@ final class SessionConfiguration {
   /**
    * Returns the user whom the client wants to impersonate.
    *
-   * @throws NyalaException PROXY_DENIED if the client names several users
+   * @throws NyalaException PROXY_DENIED if the client specifies several different users
    */
   static Optional<String> proxyUser(Map<String, String> configuration) {
     List<String> names =
@@ -41,7 +41,8 @@ final class SessionConfiguration {
             .toList();
     if (names.size() > 1) {
       throw new NyalaException(
-          ErrorCode.PROXY_DENIED, "A session can act for one user only; the client names several.");
+          ErrorCode.PROXY_DENIED,
+          "A session can act for one user only; the client sent several different proxy users.");
     }
     return names.stream().findFirst();
   }
@@ -50,8 +51,8 @@ final class SessionConfiguration {
    * Applies the client's configuration to a session. Ignores values of Hive's settings that Nyala
    * does not support.
    *
-   * @throws NyalaException the error of SET for a setting that is refused; DATABASE_NOT_FOUND for
-   *     an unknown database
+   * @throws NyalaException the error of SET for a setting that is refused; DDL_FAILED for an
+   *     unknown database
    */
   static void apply(Session session, Map<String, String> configuration, MetadataService metadata) {
     for (Map.Entry<String, String> entry : configuration.entrySet()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one column of a page as a TColumn in TBinaryProtocol: the field of the union, the list of
  * values, and the bitset of nulls with the least significant bit first. Has one loop for each
- * physical kind of vector. For types that travel as text, it reuses one buffer for all values.
+ * physical kind of vector. For types that are sent as strings, it reuses one buffer for all values.
  */
 final class ThriftColumnWriter {
   private static final int VALUES_FIELD = 1;
@@ -137,7 +137,7 @@ final class ThriftColumnWriter {
       flat = constant.value();
       ids = new int[slice.to()];
     } else {
-      throw new IllegalStateException("a lazy column loaded as a lazy one");
+      throw new IllegalStateException("Loading a lazy vector returned another lazy vector");
     }
     if (flat instanceof LongVector longs) {
       writeLongs(wire, longs, ids, slice);
@@ -210,8 +210,8 @@ final class ThriftColumnWriter {
   }
 
   /**
-   * Returns the double whose decimal text equals that of the float, because Hive sends floats this
-   * way.
+   * Widens a FLOAT to the double with the same decimal string, so that 0.1f becomes 0.1 instead of
+   * 0.10000000149. Hive sends FLOAT values this way.
    */
   private static double floatAsPrintedDouble(double value) {
     float narrow = (float) value;

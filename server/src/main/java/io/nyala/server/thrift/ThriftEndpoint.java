@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes Thrift messages and passes them to the {@link ClientCalls} of their connection. Each
- * connection has its own processor, so the user never has to be looked up by thread. The transport
- * calls this class in order per connection.
+ * connection has its own processor, which holds the authenticated user, so no thread-local is
+ * needed. The transport calls this class in order per connection.
  */
 public final class ThriftEndpoint implements MessageHandler {
   /** Connection id for clients whose messages may each arrive on another connection. */

@@ -1,6 +1,6 @@
 /**
  * HiveServer2's Thrift service. This package maps requests to sessions and operations, and their
- * results to Thrift structures. Anything that knows SQL belongs elsewhere. Read {@link
+ * results to Thrift structures. Parsing and executing SQL do not belong here. Read {@link
  * io.nyala.server.thrift.ThriftEndpoint} first.
  */
 @NullMarked

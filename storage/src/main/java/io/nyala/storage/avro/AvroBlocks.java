@@ -8,8 +8,9 @@ import org.apache.avro.file.SeekableInput;
 import org.apache.avro.io.DatumReader;
 
 /**
- * Reads the blocks of an Avro file. The Avro library takes a block without rows, or one that is cut
- * off, for the end of the file, so that rows would be missing without an error.
+ * Reads the blocks of an Avro file. The Avro library treats an empty or truncated block as the end
+ * of the file, which would silently lose rows. This class skips empty blocks and reports truncated
+ * ones.
  */
 final class AvroBlocks extends DataFileReader<Object> {
   /** Size of the smallest block: the number of rows, the number of bytes, and the sync marker. */
@@ -39,7 +40,7 @@ final class AvroBlocks extends DataFileReader<Object> {
         throw new AvroRuntimeException("the file ends within the block at offset " + start);
       }
       try {
-        blockFinished(); // moves previousSync() behind the empty block
+        blockFinished(); // Moves previousSync() past the empty block.
       } catch (IOException e) {
         throw new AvroRuntimeException(e);
       }

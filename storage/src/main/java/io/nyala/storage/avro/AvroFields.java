@@ -9,7 +9,7 @@ import org.apache.avro.Schema;
 
 /**
  * Lists the fields of an Avro schema with the ids that Iceberg records as properties, see appendix
- * A of its specification. A map whose keys are no strings is a list of records there.
+ * A of its specification. Iceberg stores a map whose keys are not strings as a list of records.
  */
 final class AvroFields {
   /** The fields of each record. A schema may use a record several times, and within itself. */
@@ -36,7 +36,10 @@ final class AvroFields {
     };
   }
 
-  /** Returns an element, key or value. They are found by position, so their ids do not matter. */
+  /**
+   * Returns the field for an array element, a map key or a map value. These are matched by
+   * position, so their ids do not matter.
+   */
   private FileField part(Schema schema) {
     return field("", FileField.NO_ID, schema);
   }

@@ -101,7 +101,8 @@ final class Compaction {
   /** Does everything before the commit. Returns the reason if there is nothing to do. */
   private Optional<String> compact(CompactionTransaction openTransaction) {
     if (request.getType() != CompactionType.MAJOR && request.getType() != CompactionType.MINOR) {
-      return Optional.of("Nyala runs only minor and major compactions; use a pool of Hive");
+      return Optional.of(
+          "Nyala runs only minor and major compactions; submit the request to a pool that Hive's workers serve");
     }
     openTransaction.lock(name, request.getPartitionname());
     Table tableBeforeSnapshot = services.catalog().load(name);

@@ -142,7 +142,9 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     }
     if (keys[0][position] != (file.deletes() ? DELETE : INSERT)) {
       throw corruptFileError(
-          "has events of the kind " + keys[0][position] + ", as Hive 2 stored them");
+          "has events with the operation code "
+              + keys[0][position]
+              + ", which only Hive 2 wrote in such a file");
     }
     writeId = nextWriteId;
     bucket = nextBucket;

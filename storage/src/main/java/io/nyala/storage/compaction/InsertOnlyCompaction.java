@@ -87,7 +87,7 @@ final class InsertOnlyCompaction {
       if (input.kind() == Kind.DELETE_DELTA) {
         throw new NyalaException(
             ErrorCode.CORRUPT_FILE,
-            "The table is insert-only, but has the deleted rows of " + input.name());
+            "The table is insert-only, but contains the delete delta directory " + input.name());
       }
       inputs.addAll(files.files(plan.directory(), input));
     }

@@ -28,7 +28,10 @@ final class FileFormatCheck {
     SEQUENCE_FILE("SequenceFileInputFormat", "SEQ\u0006", 0),
     AVRO("AvroContainerInputFormat", "Obj\u0001", 0),
     RC_FILE("RCFileInputFormat", "RCF\u0001", 0),
-    /** The header of old RC files, which is that of a sequence file with a key class of Hive. */
+    /**
+     * The header of old RC files, which is the header of a sequence file with Hive's key class for
+     * RC files.
+     */
     OLD_RC_FILE("RCFileInputFormat", "SEQ\u0006-org.apache.hadoop.hive.ql.io.RCFile$KeyBuffer", 0);
 
     private final String inputFormat;
@@ -59,7 +62,10 @@ final class FileFormatCheck {
     }
   }
 
-  /** Returns the number of rows of a file, or -1 if its format does not store it. */
+  /**
+   * Checks that a file has the given input format. Returns the number of rows for an ORC file, and
+   * -1 for other formats.
+   */
   long checkAndCountRows(SourceFile file, String inputFormat) {
     Path path = new Path(file.path());
     MagicFormat actual = null;

@@ -19,8 +19,8 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Finds the files that LOAD DATA names: a file, a directory, or several of them by a glob pattern
- * of Hadoop. Files with hidden names are ignored. Thread-safe; blocks on HDFS.
+ * Finds the source files of LOAD DATA. The source path is a file, a directory, or a Hadoop glob
+ * pattern. Files with hidden names are ignored. Thread-safe; blocks on HDFS.
  */
 public final class SourceFiles {
   private static final int MAX_LISTING_ATTEMPTS = 10;
@@ -81,10 +81,11 @@ public final class SourceFiles {
   }
 
   /**
-   * Returns the files at or directly below some paths. The result is the state before or after each
-   * concurrent write, never one in between.
+   * Returns the files at or directly below some paths. The result contains either all files of a
+   * concurrent write or none of them.
    *
-   * @throws NyalaException STALE_SNAPSHOT if writes follow each other too fast
+   * @throws NyalaException STALE_SNAPSHOT if concurrent writes changed the files during every
+   *     attempt
    */
   public SourceListing list(List<String> paths) {
     for (int attempt = 0; attempt < MAX_LISTING_ATTEMPTS; attempt++) {

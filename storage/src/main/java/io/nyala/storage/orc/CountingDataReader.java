@@ -12,8 +12,8 @@ import org.apache.orc.impl.BufferChunkList;
 import org.apache.orc.impl.InStream;
 
 /**
- * Counts the requested bytes, and supplies a time zone for stripes whose writer did not store one.
- * Used by one record reader.
+ * Wraps orc-core's data reader to count the bytes that are read. Also supplies a time zone for
+ * stripes whose writer did not store one. Used by one record reader.
  */
 @SuppressWarnings("deprecation") // a deprecated method of the interface must be implemented
 final class CountingDataReader implements DataReader {
@@ -24,7 +24,7 @@ final class CountingDataReader implements DataReader {
   /**
    * Creates a reader.
    *
-   * @param writerZone time zone for stripes that do not name one
+   * @param writerZone time zone for stripes whose footer has none
    */
   CountingDataReader(DataReader data, ZoneId writerZone) {
     this.data = data;
@@ -73,8 +73,8 @@ final class CountingDataReader implements DataReader {
   }
 
   /**
-   * Returns this object. A record reader first clones its data reader, but this one has a single
-   * user.
+   * Returns this object. orc-core's record reader clones the data reader that it is given. A copy
+   * is not needed, because only one record reader uses this object.
    */
   @Override
   public DataReader clone() {

@@ -56,7 +56,10 @@ final class CountingRecordReader extends RecordReaderImpl {
     return new ReaderImpl(path, options);
   }
 
-  /** Opens a file reader that takes dates as Gregorian ones, whatever the file says. */
+  /**
+   * Opens a file reader that treats all dates as proleptic Gregorian dates, regardless of the
+   * calendar in the file's footer.
+   */
   static ReaderImpl gregorianFile(Path path, OrcFile.ReaderOptions options) throws IOException {
     return new ReaderImpl(path, options) {
       @Override

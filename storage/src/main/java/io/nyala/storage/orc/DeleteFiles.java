@@ -28,7 +28,8 @@ public final class DeleteFiles {
   /**
    * Reads one file.
    *
-   * @param visibleWrites the writes whose deletes count; empty if all do
+   * @param visibleWrites the serialized list of the writes whose deletes are visible; empty if all
+   *     are visible
    * @param check throws an exception if the query was cancelled
    */
   public static void read(

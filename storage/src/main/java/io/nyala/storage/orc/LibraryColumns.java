@@ -11,9 +11,10 @@ import org.apache.orc.impl.ReaderImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the columns whose type in the table differs from that in the file, for example text that
- * was a number. orc-core reads and converts them, for the same rows that the other columns are read
- * for. No data is read before the first rows are requested. Blocks on HDFS.
+ * Reads the columns whose type in the table differs from that in the file, for example a column
+ * that was altered from INT to STRING. The ORC library (orc-core) reads and converts these columns,
+ * while Nyala's own decoders read the other columns of the same rows. No data is read before the
+ * first rows are requested. Blocks on HDFS.
  */
 final class LibraryColumns {
   private static final long BUFFER_ESTIMATE_PER_COLUMN = 512 << 10;
@@ -70,7 +71,7 @@ final class LibraryColumns {
     if (reader.getRowNumber() != from) {
       reader.seekToRow(from);
     }
-    // the length of this array tells the library how many rows to read
+    // orc-core reads as many rows as this array has elements.
     batch.selected = new int[count];
     batch.ensureSize(count);
     if (!reader.nextBatch(batch) || batch.size != count) {

@@ -11,9 +11,10 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.OrcFile;
 
 /**
- * Adds operation and key to the rows of one file of a full ACID table. A file has either inserted
- * rows or the keys of deleted rows. Its footer gets the last key of each stripe and the number of
- * rows, in the form of Hive's OrcRecordUpdater; Hive 3 needs both.
+ * Converts rows to the events of one file of a full ACID table, by adding the operation (insert or
+ * delete) and the row key. A file has either inserted rows or the keys of deleted rows. Its footer
+ * gets the last key of each stripe and the number of rows, in the form of Hive's OrcRecordUpdater;
+ * Hive 3 needs both.
  */
 public final class OrcEvents implements OrcFile.WriterCallback {
   private static final int INSERT = 0;
@@ -100,7 +101,10 @@ public final class OrcEvents implements OrcFile.WriterCallback {
     ((LongColumnVector) batch.cols[column]).fill(value);
   }
 
-  /** Notes the last key. orc-core ends a stripe only after a whole batch. */
+  /**
+   * Appends the stripe's last key to the key index. This is the last key of the latest batch,
+   * because orc-core ends a stripe only after a whole batch.
+   */
   @Override
   public void preStripeWrite(OrcFile.WriterContext context) {
     if (stripeHasRows) {

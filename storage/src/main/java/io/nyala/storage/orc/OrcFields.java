@@ -8,7 +8,7 @@ import org.apache.orc.TypeDescription;
 
 /** Lists the fields of an ORC schema with the ids that Iceberg records as attributes. */
 final class OrcFields {
-  /** Iceberg's specification, appendix A. */
+  /** The attribute with the field id, as defined in appendix A of Iceberg's specification. */
   private static final String ID = "iceberg.id";
 
   private OrcFields() {}
@@ -23,7 +23,9 @@ final class OrcFields {
           case STRUCT -> Shape.STRUCT;
           case LIST -> Shape.LIST;
           case MAP -> Shape.MAP;
-          case FLOAT -> Shape.FLOAT; // orc-core widens by the decimal digits
+          // FLOAT is marked because orc-core widens it to DOUBLE through its decimal digits, which
+          // is not exact.
+          case FLOAT -> Shape.FLOAT;
           default -> Shape.VALUE;
         };
     List<FileField> children = new ArrayList<>();

@@ -15,15 +15,15 @@ import org.apache.orc.TypeDescription;
 import org.apache.orc.impl.SchemaEvolution;
 
 /**
- * Where the columns that a reader returns are in an ORC file. In most files the table's columns are
- * at the top. Files of transactional tables have them in a struct, after the parts of the row's
- * key.
+ * Maps the columns that a reader returns to the columns of an ORC file. In most files, the table's
+ * columns are the top-level columns. In files of transactional tables they are fields of a struct
+ * that follows the columns of the row key.
  */
 final class OrcLayout {
-  /** The number of each row in its file, which no file stores. */
+  /** A generated column with the position of each row in its file. */
   static final ScanColumn ROW_NUMBER = RowNumbers.COLUMN;
 
-  // parts of the key, with their positions at the top of the schema
+  // The top-level columns of a transactional file, with their positions.
   static final ScanColumn OPERATION = keyColumn("operation", DataType.INT, 0);
   static final ScanColumn WRITE_ID = keyColumn("originalTransaction", DataType.BIGINT, 1);
   static final ScanColumn BUCKET = keyColumn("bucket", DataType.INT, 2);
@@ -49,7 +49,8 @@ final class OrcLayout {
       TypeDescription tableSchema,
       List<ScanColumn> stored,
       List<ScanColumn> keys) {
-    // a table may name the parts of the key as its own columns, to inspect such files
+    // A table may declare the key columns as its own columns, to inspect transactional files. The
+    // file is then read as an ordinary file.
     this.hasKeys = hasKeys(file) && !hasKeys(tableSchema);
     this.schema = hasKeys ? SchemaEvolution.createEventSchema(tableSchema) : tableSchema;
     this.table = hasKeys ? schema.getChildren().get(ROW) : schema;

@@ -52,8 +52,8 @@ final class OrcReader implements FileReader {
   }
 
   /**
-   * Creates a reader for an open file. The reader closes the file in the end, but this method does
-   * not if it fails.
+   * Creates a reader for an open file. Closing the reader closes the file. If this method fails,
+   * the caller must close the file.
    */
   static OrcReader open(
       ReaderImpl file,

@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.orc.OrcFile;
 import org.apache.orc.Reader;
 
-/** Reads the number of rows from the footers of ORC files, and remembers it. Thread-safe. */
+/** Reads the number of rows from the footers of ORC files, and caches it. Thread-safe. */
 public final class OrcRowCounts {
   private static final int MAX_FILES = 100_000;
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>CHAR, because statistics contain padded values
  *   <li>TIMESTAMP
  *   <li>comparisons that NaN could satisfy
- *   <li>zeros of floating point, because ORC orders -0.0 before 0.0
+ *   <li>comparisons with a floating-point zero, because ORC orders -0.0 before 0.0
  *   <li>strings with characters from U+D800 on, because ORC orders by UTF-16 unit and Hive by byte
  * </ul>
  */

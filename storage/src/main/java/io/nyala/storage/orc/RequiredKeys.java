@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * of these rows was deleted.
  *
  * @param columns the columns of {@link OrcLayout} to read
- * @param filter null if all rows are visible and ROW__ID is not asked for
+ * @param filter null if all rows are visible and ROW__ID is not requested
  */
 record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
   static final RequiredKeys NONE = new RequiredKeys(List.of(), null);
@@ -39,7 +39,8 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
     }
     Statistics statistics = new Statistics(file);
     if (statistics.maximum(OrcLayout.OPERATION) > 0) {
-      // only Hive before version 3 stored updated rows in place, with other rules than today's
+      // An operation other than insert (0) occurs in a data file only if Hive 2 or earlier wrote
+      // it. These versions merged updates by rules that are not implemented.
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "File "
@@ -102,7 +103,8 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
   private record Statistics(ReaderImpl file) {
     private @Nullable IntegerColumnStatistics of(ScanColumn column) {
       int id = file.getSchema().getChildren().get(column.ordinal()).getId();
-      // only this column is parsed: orc-core fails on the statistics of dates like 1500-02-29
+      // Deserializes the statistics of this column only, because orc-core fails on the statistics
+      // of date columns with Julian dates such as 1500-02-29.
       List<OrcProto.ColumnStatistics> all = file.getOrcProtoFileStatistics();
       return id < all.size()
               && ColumnStatisticsImpl.deserialize(null, all.get(id))

@@ -12,8 +12,8 @@ import org.apache.orc.impl.writer.WriterEncryptionVariant;
 
 /**
  * Stores chunks without compression if compression hardly makes them smaller, as with prices and
- * keys in random order. Otherwise every reader would decompress them each time for a few saved
- * bytes. The format records for each chunk whether it is compressed.
+ * keys in random order. Otherwise every reader would decompress them each time only to save a few
+ * bytes of storage. The format records for each chunk whether it is compressed.
  */
 final class SelectiveCompression implements CompressionCodec {
   /** A chunk is compressed only if this saves at least its size divided by this number. */

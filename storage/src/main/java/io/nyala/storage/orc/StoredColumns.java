@@ -13,9 +13,10 @@ import org.apache.orc.impl.SchemaEvolution;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the file's columns for those of a table, if Nyala's own decoders return the values that the
- * table must have. Fields that were added or removed later are supported, and so are integers that
- * became wider. For other changes of a type orc-core must convert the values.
+ * Maps the columns of a table to the columns of an ORC file, for those columns that Nyala's own
+ * decoders can read without a type conversion. Fields that were added or removed later are
+ * supported, and so are integers that became wider. For other changes of a type orc-core must
+ * convert the values.
  */
 final class StoredColumns {
   private final SchemaEvolution evolution;
@@ -67,7 +68,7 @@ final class StoredColumns {
         : 0;
   }
 
-  /** Returns whether both types have the same values, without looking at the types below them. */
+  /** Returns whether both types have the same values, ignoring their child types. */
   private static boolean hasSameValues(TypeDescription wanted, TypeDescription stored) {
     Category category = stored.getCategory();
     if (category != wanted.getCategory()) {

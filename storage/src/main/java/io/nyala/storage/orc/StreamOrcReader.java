@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads stripes with Nyala's own decoders. Streams are read here, on I/O threads. Columns are lazy:
- * the thread that first uses a column decodes it, which is one of the executor's worker threads,
- * and columns of a batch without matching rows are never decoded. A stripe that is too large for
- * the query's memory is read in sections of several row groups.
+ * the executor's worker thread decodes a column when it first uses it. If no row of a batch matches
+ * the filter, its remaining columns are never decoded. A stripe that is too large for the query's
+ * memory is read in sections of several row groups.
  *
  * <p>The last returned batch may still be decoded while the next one is prepared. This is safe
  * because only the consumer of the batches uses the decoders of a stripe.
@@ -175,8 +175,8 @@ final class StreamOrcReader implements FileReader {
 
     /**
      * Moves to the next selected row. Returns the number of rows that can be read from there
-     * without a gap; 0 at the end. If some columns are cached, the rows are all in one page of
-     * them.
+     * without a gap; 0 at the end. If columns may be cached, the rows do not cross the boundary of
+     * a cached page.
      */
     int advance() {
       int most = batchRows;
@@ -205,7 +205,8 @@ final class StreamOrcReader implements FileReader {
       while (true) {
         StripeCursor current = stripe;
         if (current != null) {
-          // after the stripe's first batch nothing from earlier stripes can be decoded any more
+          // Releases the memory of earlier stripes once this stripe has returned its first batch.
+          // Until then, the consumer may still be decoding a batch of the previous stripe.
           memory.set(current.row == 0 ? memory.reservedBytes() : current.bytes);
           int count = current.advance();
           if (count > 0) {
@@ -266,7 +267,7 @@ final class StreamOrcReader implements FileReader {
       return read.get();
     } catch (CorruptStreamException | IndexOutOfBoundsException | ArithmeticException e) {
       throw corruptFileError(
-          "column " + column.name() + ", rows from " + row + " of a stripe on", e);
+          "column " + column.name() + ", batch starting at row " + row + " of a stripe", e);
     }
   }
 
@@ -301,7 +302,7 @@ final class StreamOrcReader implements FileReader {
         missing.add(column);
       }
     }
-    // if all columns are cached, comparing their rows is cheaper than reading an index
+    // If all columns are cached, filtering their rows is cheaper than reading the row index.
     if (missing.isEmpty() && (applier == null || libraryColumns == null)) {
       stripe = newStripeCursor(information, null, kept, 0, 0);
       return;
@@ -509,7 +510,8 @@ final class StreamOrcReader implements FileReader {
 
   @Override
   public long bufferBytes() {
-    // Nyala's own buffers are charged to a memory account of their own before they are filled
+    // The buffers of Nyala's own decoders are not included, because they are charged to a separate
+    // memory account before they are filled.
     return libraryColumns == null ? 0 : libraryColumns.bufferBytes();
   }
 

@@ -8,13 +8,14 @@ import org.apache.orc.impl.OrcTail;
 
 /**
  * Refuses files whose footer is inconsistent, because rows would otherwise be lost silently. For
- * example, a stripe that begins after the end of the file lies in no split.
+ * example, a stripe that begins after the end of the file belongs to no split.
  */
 final class StripeCheck {
   private StripeCheck() {}
 
   /**
-   * Checks that all stripes lie in the file's data, and that they have as many rows as the file.
+   * Checks that all stripes are within the data section of the file, and that their row counts add
+   * up to the row count of the file.
    *
    * @throws NyalaException CORRUPT_FILE
    */

@@ -43,7 +43,7 @@ final class StripeFilter {
   /**
    * Creates a filter.
    *
-   * @param argument selects the wanted rows
+   * @param argument selects the rows that the scan needs
    * @param negation selects the other rows
    */
   StripeFilter(

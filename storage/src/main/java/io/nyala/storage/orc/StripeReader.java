@@ -25,8 +25,8 @@ import org.apache.orc.impl.RecordReaderUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one stripe: its footer, its row index, and then the streams of the wanted columns, or those
- * parts of them that the selected row groups need. Blocks on HDFS.
+ * Reads one stripe: its footer, its row index, and then the streams of the projected columns, or
+ * those parts of them that the selected row groups need. Blocks on HDFS.
  */
 final class StripeReader {
   private final DataReader data;
@@ -165,8 +165,8 @@ final class StripeReader {
   private record StreamRange(RawStream raw, long offset, BufferChunk chunk) {}
 
   /**
-   * The streams of the wanted columns, or the needed parts of them. They are planned here and may
-   * be read later.
+   * The byte ranges to read for the streams of the projected columns. Creating an instance computes
+   * the ranges but does not read them.
    */
   private final class PlannedStreams {
     private final Map<Integer, Map<Kind, RawStream>> byColumn = new java.util.HashMap<>();
@@ -219,10 +219,11 @@ final class StripeReader {
   }
 
   /**
-   * Reads the wanted columns and returns them, ready to be decoded, in the same order.
+   * Reads the streams of the projected columns. Returns the columns in the order of the
+   * constructor's list, ready to be decoded.
    *
    * @param groups selected row groups; null for all
-   * @param index must have the row index of all wanted columns unless {@code groups} is null
+   * @param index must have the row index of all projected columns unless {@code groups} is null
    */
   List<StripeColumn> readColumns(boolean @Nullable [] groups, @Nullable Index index)
       throws IOException {

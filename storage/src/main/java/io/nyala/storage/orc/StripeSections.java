@@ -8,9 +8,9 @@ import org.apache.orc.StripeInformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the selected row groups of a stripe into sections that are read one after the other.
- * There is one section if it fits into the memory budget, otherwise as many as needed. Dictionaries
- * are read again for each section.
+ * Divides the selected row groups of a stripe into sections that are read one after the other. A
+ * section that exceeds the memory budget is halved repeatedly. Dictionaries are read again for each
+ * section.
  */
 final class StripeSections {
   /** A section is halved only if the first half needs less than this share of its bytes. */
@@ -26,7 +26,7 @@ final class StripeSections {
   /**
    * Creates the sections.
    *
-   * @param index the row index of the wanted columns; required if {@code chosen} is not null or
+   * @param index the row index of the projected columns; required if {@code chosen} is not null or
    *     there is a budget
    * @param chosen selected row groups; null for all
    * @param groups number of row groups in the stripe

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which statistics and Bloom filters of one ORC file may be used to skip data. All code
- * that skips stripes or row groups asks here. Statistics that are missing, incomplete or known to
- * be wrong are treated as if the writer had left them out, so that their rows are read.
+ * that skips stripes or row groups must use this class. Statistics that are missing, incomplete or
+ * known to be wrong are treated as if the writer had left them out, so that their rows are read.
  *
  * <table>
  * <caption>Known faults of writers</caption>
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>ORC C++ 1.6.0 to 1.6.11 and 1.7.0</td>
  * <td>ORC-1024: Bloom filters use another hash function for numbers</td></tr>
  * <tr><td>cuDF</td><td>ORC-1482: numbers have no smallest and largest value</td></tr>
- * <tr><td>Presto, Trino</td><td>texts may have only one bound, as long ones are left out</td></tr>
+ * <tr><td>Presto, Trino</td><td>strings may have only one bound, because long bounds are omitted</td></tr>
  * </table>
  *
  * <p>orc-core itself handles two more faults correctly: timestamps before ORC-135 and decimals
@@ -35,8 +35,8 @@ final class TrustedStatistics {
   private static final int CPP_WRITER = 1;
 
   /**
-   * The versions that orc-core's RecordReaderImpl lists too. Earlier versions do not write their
-   * version into the file.
+   * The versions of ORC C++ that write wrong Bloom filters, as listed in orc-core's
+   * RecordReaderImpl. Earlier versions do not write their version into the file.
    */
   private static final List<String> BAD_BLOOM_FILTER_VERSIONS =
       List.of(
@@ -88,9 +88,9 @@ final class TrustedStatistics {
   }
 
   /**
-   * Returns whether orc-core may itself compare the row groups of a column. orc-core trusts the
-   * statistics of every row group. So the statistics of the whole file must show that the writer
-   * collected them.
+   * Returns whether orc-core may use the row index of a column to skip row groups. orc-core does
+   * not validate the statistics of row groups, so the statistics of the whole file must show that
+   * the writer collected them.
    */
   boolean isRowIndexTrusted(int column) {
     return column < fileStatistics.size() && isComplete(fileStatistics.get(column), rows);

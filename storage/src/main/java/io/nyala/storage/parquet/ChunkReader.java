@@ -86,7 +86,7 @@ final class ChunkReader {
     bytesRead += in.bytesRead();
   }
 
-  /** Reads the dictionary and the pages that contain some of the wanted rows. */
+  /** Reads the dictionary and the pages that contain at least one of the selected rows. */
   void readSome(OffsetIndex index, RowRanges wanted, long rows) throws IOException {
     long start = chunk.getStartingPos();
     if (start < index.getOffset(0)) {
@@ -110,7 +110,7 @@ final class ChunkReader {
     }
   }
 
-  /** Reads adjacent pages, from {@code first} to the one before {@code behind}. */
+  /** Reads adjacent pages, from {@code first} (inclusive) to {@code behind} (exclusive). */
   private void readAdjacentPages(OffsetIndex index, int first, int behind) throws IOException {
     int last = behind - 1;
     long end = index.getOffset(last) + index.getCompressedPageSize(last);
@@ -177,8 +177,8 @@ final class ChunkReader {
   }
 
   /**
-   * Returns the page with its header's values. A dictionary has -1 rows. Null for pages that
-   * contain neither dictionary entries nor values.
+   * Combines a page's header and bytes into a {@link DataPage}. A dictionary page gets the row
+   * count -1. Returns null for pages that contain neither dictionary entries nor values.
    */
   private @Nullable DataPage toDataPage(
       PageHeader header, long firstRow, byte[] bytes, int length) {

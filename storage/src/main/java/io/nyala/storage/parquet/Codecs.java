@@ -89,8 +89,8 @@ final class Codecs implements CompressionCodecFactory {
   }
 
   /**
-   * Decompresses LZ4 data. The format asks for the blocks of Hadoop's {@code
-   * BlockCompressorStream}, but some writers compress without them.
+   * Decompresses LZ4 data. The format specifies the framing of Hadoop's {@code
+   * BlockCompressorStream}, but some writers omit the framing.
    */
   private static void decompressFramedLz4(
       byte[] bytes, int from, int length, byte[] target, int at, int size) {
@@ -101,7 +101,8 @@ final class Codecs implements CompressionCodecFactory {
 
   /**
    * Decompresses blocks. Each block begins with its decompressed length, followed by one or more
-   * chunks, each after its compressed length. Returns false if the bytes do not have this form.
+   * chunks, each preceded by its compressed length. Returns false if the bytes do not have this
+   * form.
    */
   private static boolean tryDecompressFrames(
       byte[] bytes, int from, int length, byte[] target, int at, int size) {

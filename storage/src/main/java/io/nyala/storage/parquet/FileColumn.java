@@ -9,7 +9,7 @@ import org.apache.parquet.column.ColumnDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column of a scan in one file.
+ * Describes where one column of a scan is stored in a Parquet file.
  *
  * @param leaves the file's leaf columns that contain its values; empty if the file does not have
  *     the column, so that all values are NULL

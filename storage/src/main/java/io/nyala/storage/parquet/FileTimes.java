@@ -10,12 +10,14 @@ import java.util.Optional;
 import org.apache.parquet.hadoop.metadata.FileMetaData;
 
 /**
- * Describes the clock and the calendar that a file's writer used for times, read by Hive's rules.
+ * Describes the time zone and the calendar that a file's writer used for dates and timestamps. They
+ * are derived from the file's metadata by Hive's rules.
  *
  * <p>Hive writes INT96 timestamps as instants, converted from the writer's time zone, and stores
- * the name of that zone. If the file names no zone, Hive uses the zone of its server, which here is
- * UTC. For timestamps before 1582 Hive uses the Julian calendar. For dates before 1582 it does so
- * too, unless the file says otherwise. Old versions of Spark did the same and say so in the file.
+ * the name of that zone. If the file stores no zone, Hive uses the zone of its server; Nyala uses
+ * UTC. For timestamps before 1582 Hive uses the Julian calendar. It also does so for dates, unless
+ * the file's metadata marks them as proleptic Gregorian. Old versions of Spark also used the Julian
+ * calendar, and can be recognized by the file's metadata.
  *
  * @param zone time zone of the writer
  * @param int96 how INT96 timestamps were written

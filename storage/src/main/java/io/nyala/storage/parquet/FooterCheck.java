@@ -9,8 +9,8 @@ import org.apache.parquet.schema.Type.Repetition;
 
 /**
  * Refuses files whose footer is inconsistent, because rows would otherwise be lost silently. For
- * example, a row group that begins after the end of the file lies in no split. Each column chunk
- * must lie in the file's data, and the numbers of rows and values must agree.
+ * example, a row group that begins after the end of the file belongs to no split. Each column chunk
+ * must be within the data section of the file, and the numbers of rows and values must agree.
  *
  * <p>Some writers leave footers that are wrong in ways that lose no rows. These files are accepted:
  *

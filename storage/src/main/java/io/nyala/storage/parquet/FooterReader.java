@@ -35,15 +35,16 @@ import org.jspecify.annotations.Nullable;
  *       values in a column that has bounds
  *   <li>the length of Bloom filters. The format defines it as the size of the filter's data, which
  *       can also be understood as the size without the filter's header. In that case the Parquet
- *       library reads too few bytes, takes the missing ones for zeros, and skips row groups with
- *       matching values. Without this length it uses the one in the header.
+ *       library reads too few bytes, treats the missing bytes as zeros, and skips row groups with
+ *       matching values. If the length is removed, the library uses the length in the filter's
+ *       header.
  * </ul>
  */
 final class FooterReader {
   private static final String MAGIC = "PAR1";
   private static final String ENCRYPTED_MAGIC = "PARE";
 
-  /** Size of the end of the file: the footer's length and the magic text after it. */
+  /** Size of the end of the file: the footer's length and the magic bytes after it. */
   private static final int TAIL_BYTES = Integer.BYTES + MAGIC.length();
 
   private final FileMetaData footer;
@@ -61,7 +62,7 @@ final class FooterReader {
    *
    * @throws NyalaException CORRUPT_FILE if the footer is inconsistent, see {@link FooterCheck}
    * @throws ParquetCryptoRuntimeException if the footer is encrypted
-   * @throws RuntimeException if the file is no Parquet file
+   * @throws RuntimeException if the file is not a Parquet file
    */
   static ParquetMetadata read(ParquetInput input) throws IOException {
     byte[] bytes = readFooterBytes(input);
@@ -162,7 +163,7 @@ final class FooterReader {
           case INT32, FLOAT -> Integer.BYTES;
           case INT64, DOUBLE -> Long.BYTES;
           case FIXED_LEN_BYTE_ARRAY -> isDecimal(column) ? column.getType_length() : -1;
-          case INT96, BYTE_ARRAY -> -1; // bounds of texts may be truncated
+          case INT96, BYTE_ARRAY -> -1; // bounds of strings may be truncated
         };
     return length < 0
         || hasLength(statistics.getMin(), length)
@@ -190,8 +191,8 @@ final class FooterReader {
   }
 
   /**
-   * Removes bounds whose smallest value is above the largest. They are compared in the order of
-   * their type, which only the converted footer has.
+   * Removes bounds whose smallest value is above the largest. Returns whether any were removed. The
+   * comparison needs the converted footer, because only that provides the sort order of each type.
    */
   private boolean removeReversedBounds(ParquetMetadata converted) {
     boolean found = false;

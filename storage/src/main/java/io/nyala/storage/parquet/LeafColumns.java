@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the leaf columns of one column of a file, and determines how their levels form nested
  * values. Supports all layouts of lists that writers have used: three levels, two levels, and a
- * repeated field without a group around it. They are told apart by the rules for old files in the
- * format's description of logical types.
+ * repeated field without a group around it. The layout is recognized by the backward-compatibility
+ * rules in Parquet's specification of logical types.
  */
 final class LeafColumns {
   private final MessageType schema;
@@ -46,7 +46,8 @@ final class LeafColumns {
    *
    * @param repetition number of repeated fields that contain the value
    * @param definition definition level at which the value is present
-   * @param slotDefinitionLevel lowest definition level at which there is a position for the value
+   * @param slotDefinitionLevel lowest definition level at which the value has a position in its
+   *     vector, possibly as NULL
    */
   private record SchemaPosition(
       List<String> path, int repetition, int definition, int slotDefinitionLevel) {
@@ -135,8 +136,8 @@ final class LeafColumns {
   }
 
   /**
-   * Returns whether the repeated field is the list's element itself, which is so in files with two
-   * levels.
+   * Returns whether the repeated field is the list's element itself, as in the two-level layout of
+   * lists.
    */
   static boolean isElement(GroupType list, Type repeated) {
     return repeated.isPrimitive()
@@ -174,6 +175,9 @@ final class LeafColumns {
   /**
    * Returns the parts of a value. Parts that are not read or that the file lacks become columns of
    * NULLs.
+   *
+   * @param witness index of a leaf column whose levels give the number of values; -1 if no part is
+   *     read, in which case such a leaf is added
    */
   private List<Nesting> fillAbsentParts(
       List<@Nullable Nesting> parts,
@@ -228,8 +232,8 @@ final class LeafColumns {
   }
 
   /**
-   * Adds a leaf column that is read only for its levels, which tell how many values there are and
-   * which of them are NULL. Prefers a leaf of numbers, as it is cheap to read.
+   * Adds a leaf column that is read only for its levels, which determine how many values there are
+   * and which of them are NULL. Prefers a leaf of numbers, as it is cheap to read.
    */
   private int addLevelsOnlyLeaf(Type field, SchemaPosition place) {
     List<String> path = new ArrayList<>(place.path());
@@ -252,8 +256,8 @@ final class LeafColumns {
   }
 
   /**
-   * Returns the estimated cost to read the cheapest leaf below a field. A text leaf adds the most,
-   * then a repeated field, then each level of nesting.
+   * Returns the estimated cost to read the cheapest leaf below a field. A BINARY leaf adds the
+   * most, then a repeated field, then each level of nesting.
    */
   private static int readCost(Type field) {
     int own = field.isRepetition(Repetition.REPEATED) ? 20 : 1;

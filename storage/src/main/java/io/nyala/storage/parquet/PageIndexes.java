@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The page indexes of one row group, without those that are inconsistent. A column index that
- * contradicts itself counts as missing, so all pages of its column are read. The sort order that an
- * index claims for its pages is ignored: a binary search in pages that are not sorted would lose
- * rows, so each page is compared.
+ * contradicts itself is treated as missing, so all pages of its column are read. The sort order
+ * that an index claims for its pages is ignored: a binary search in pages that are not sorted would
+ * lose rows, so each page is compared.
  */
 final class PageIndexes implements ColumnIndexStore {
   private final ColumnIndexStore storedIndexes;
@@ -82,8 +82,8 @@ final class PageIndexes implements ColumnIndexStore {
   }
 
   /**
-   * Returns whether the pages begin with the first row, follow each other, and lie within the
-   * column's bytes.
+   * Returns whether the pages begin with the first row, follow each other, and are within the bytes
+   * of the column chunk.
    */
   private boolean isConsistent(OffsetIndex index, ColumnChunkMetaData chunk) {
     long row = -1;

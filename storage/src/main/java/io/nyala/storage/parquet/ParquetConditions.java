@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates pushed-down conditions into a predicate of the Parquet library, which checks it
  * against statistics, dictionaries, Bloom filters and column indexes. The library compares values
- * as the file has them. So a column is used only if the conversion to the table's type keeps the
- * order. These conditions are left out on purpose: CHAR, comparisons that NaN could satisfy, and
- * zeros of floating-point columns (0.0 and -0.0 are two different values in dictionaries).
+ * as they are stored in the file, so a condition is translated only if the conversion to the
+ * table's type keeps the order. These conditions are left out on purpose: CHAR, comparisons that
+ * NaN could satisfy, and comparisons with a floating-point zero (0.0 and -0.0 are two different
+ * values in dictionaries).
  */
 final class ParquetConditions extends PushedConditions<FilterPredicate> {
   private final Map<Integer, FileColumn> columns = new HashMap<>();
@@ -55,8 +56,8 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
 
   /**
    * Translates only the equality and IN conditions. Dictionaries and Bloom filters help only with
-   * these. All other conditions can be checked as well by the smallest and the largest value, which
-   * cost almost nothing.
+   * these. All other conditions are checked equally well by the minimum and maximum in the footer,
+   * which need no further reads.
    */
   static @Nullable FilterPredicate ofEqualities(
       ScanSpec scan, List<FileColumn> stored, FileTimes times) {

@@ -82,7 +82,8 @@ final class ParquetConversions {
         && to.physical() == from.physical()) {
       return UnaryOperator.identity();
     }
-    // FLOAT is converted to DECIMAL by the digits of its exact value
+    // Treats FLOAT as DOUBLE, so that a conversion to DECIMAL uses the exact value instead of the
+    // shortest decimal string of the FLOAT.
     return cast(stored.kind() == TypeKind.FLOAT ? DataType.DOUBLE : stored, wanted);
   }
 

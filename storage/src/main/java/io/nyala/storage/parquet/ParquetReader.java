@@ -48,7 +48,7 @@ final class ParquetReader implements FileReader {
   /**
    * Creates a reader.
    *
-   * @param numbered whether {@link RowNumbers} follow the columns
+   * @param numbered whether each batch gets a last column with {@link RowNumbers}
    * @param groupsInRange number of row groups in the split before any was skipped
    * @param cache caches decoded columns of the file; null if nothing may be cached
    */
@@ -99,7 +99,7 @@ final class ParquetReader implements FileReader {
     }
 
     /**
-     * Returns the number of rows, up to {@code limit}, that can be read from the present row on
+     * Returns the number of rows, up to {@code limit}, that can be read from the current row on
      * without a gap; 0 at the end.
      */
     int available(int limit) {
@@ -122,7 +122,7 @@ final class ParquetReader implements FileReader {
       SectionCursor current = rows;
       if (current != null) {
         if (current.hasStarted) {
-          // rows of the previous section can no longer be decoded, so their memory is released
+          // The consumer has finished with the previous section, so its memory is released.
           memory.set(current.bytes);
         }
         int count = current.available(current.batchRows);
@@ -197,7 +197,8 @@ final class ParquetReader implements FileReader {
       return read.get();
     } catch (CorruptPageException | IndexOutOfBoundsException | ArithmeticException e) {
       throw corruptFileError(
-          "column " + column.column().name() + ", rows from " + row + " of a row group on", e);
+          "column " + column.column().name() + ", batch starting at row " + row + " of a row group",
+          e);
     }
   }
 
@@ -226,7 +227,7 @@ final class ParquetReader implements FileReader {
 
   @Override
   public long bufferBytes() {
-    return 0; // pages are charged to a memory account of their own before they are read
+    return 0; // Pages are charged to a separate memory account before they are read.
   }
 
   @Override

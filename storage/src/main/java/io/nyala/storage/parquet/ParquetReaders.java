@@ -32,7 +32,9 @@ import org.apache.parquet.hadoop.metadata.FileMetaData.EncryptionType;
 import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** Opens readers for the row groups whose middle lies in a split's range. */
+/**
+ * Opens readers for Parquet splits. A row group belongs to the split that contains its midpoint.
+ */
 public final class ParquetReaders {
   /**
    * Estimated heap of the parsed footer for each column chunk and for each column of the schema.
@@ -45,7 +47,7 @@ public final class ParquetReaders {
    * Opens the file, reads its footer and selects the row groups.
    *
    * @throws NyalaException NOT_SUPPORTED for encrypted files and columns that cannot be converted,
-   *     CORRUPT_FILE if the file is no Parquet file or its footer is inconsistent
+   *     CORRUPT_FILE if the file is not a Parquet file or its footer is inconsistent
    */
   public static FileReader open(
       FileSystem fileSystem, ScanSpec scan, Split split, int batchSize, MemoryContext memory)
@@ -68,7 +70,7 @@ public final class ParquetReaders {
     }
   }
 
-  /** Returns the file's own columns. */
+  /** Returns the columns of the schema that is stored in the file. */
   public static List<FileField> fields(FileSystem fileSystem, Split split) throws IOException {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
       ParquetInput input = new ParquetInput(stream, split.path(), split.fileLength());
@@ -172,7 +174,7 @@ public final class ParquetReaders {
     return footer;
   }
 
-  /** Returns the footer with only those row groups whose middle lies in the split's range. */
+  /** Returns the footer with only those row groups whose midpoint is in the split's range. */
   private static ParquetMetadata restrictToSplit(ParquetMetadata footer, Split split) {
     List<BlockMetaData> own = new ArrayList<>();
     for (BlockMetaData block : footer.getBlocks()) {

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the pages of one row group. If they are too large for the query's memory, and the file has
  * page offsets, the row group is read in several sections of rows. Dictionaries are read again for
- * each section. Nested columns are read completely with the first section, because their pages do
- * not tell which rows they contain. Columns that an earlier reader has cached in decoded form are
- * not read. Blocks on HDFS.
+ * each section. Nested columns are read completely with the first section, because the rows in
+ * their pages are unknown until the pages are decoded. Columns that an earlier reader has cached in
+ * decoded form are not read. Blocks on HDFS.
  */
 final class RowGroupReader {
   /**
@@ -81,7 +81,7 @@ final class RowGroupReader {
     this.cachedColumns = new ColumnRows[columns.size()];
     block.getColumns().forEach(chunk -> chunks.put(chunk.getPath(), chunk));
     findCachedColumns();
-    // if all columns are cached, comparing their rows is cheaper than reading an index
+    // If all columns are cached, filtering their rows is cheaper than reading the page index.
     RowRanges rows = areAllColumnsCached() ? allRows() : wantedRows();
     if (rows.rowCount() > 0) {
       divideIntoSections(rows, FileReader.sectionBytes(memory));
@@ -92,7 +92,7 @@ final class RowGroupReader {
    * Rows whose pages are in memory.
    *
    * @param decoders one for each column; null if the file does not have the column
-   * @param bytes memory of the section, including what later sections use too
+   * @param bytes memory of the section, including the nested columns, which all sections share
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Section(RowRanges rows, @Nullable ColumnRows[] decoders, long bytes) {}
@@ -304,8 +304,8 @@ final class RowGroupReader {
   }
 
   /**
-   * Reads a nested column. Its leaf columns are read completely, because only their levels tell
-   * where a row begins.
+   * Reads a nested column. Its leaf columns are read completely, because row boundaries can only be
+   * found by decoding their repetition levels.
    */
   private ColumnRows readNestedColumn(Nesting nesting, List<Leaf> leaves) throws IOException {
     List<LeafDecoder> decoders = new ArrayList<>(leaves.size());

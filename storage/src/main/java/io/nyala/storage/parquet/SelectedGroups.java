@@ -20,7 +20,7 @@ record SelectedGroups(ParquetInput input, ParquetFileReader file, FilterCompat.F
     return file.getRowGroups().get(group);
   }
 
-  /** Reads the page indexes of the wanted columns of a row group. */
+  /** Reads the page indexes of the projected columns of a row group. */
   PageIndexes readPageIndexes(int group) {
     return new PageIndexes(file.getColumnIndexStore(group), get(group));
   }

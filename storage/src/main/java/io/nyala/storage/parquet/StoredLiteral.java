@@ -127,8 +127,8 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
   }
 
   /**
-   * Converts a text. For a VARCHAR column the text must be shorter than the column, because longer
-   * values of the file are truncated when they are read.
+   * Converts a string literal. For a VARCHAR column the literal must be shorter than the column,
+   * because longer values of the file are truncated when they are read.
    */
   private static @Nullable StoredLiteral ofString(DataType wanted, Object literal) {
     if (!(literal instanceof String text)) {

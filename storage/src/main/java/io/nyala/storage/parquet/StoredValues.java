@@ -67,7 +67,7 @@ final class StoredValues {
     if (stored.kind() == TypeKind.TIMESTAMP
         && column.getLogicalTypeAnnotation() instanceof TimestampLogicalTypeAnnotation timestamp) {
       // Whether the values are adjusted to UTC does not matter: Hive shows instants in the zone of
-      // its server, which here is UTC.
+      // its server, and Nyala always uses UTC for that zone.
       LegacyLocalTime clock = new LegacyLocalTime(times.zone());
       return times.hybridTimes()
           ? vector ->
@@ -221,7 +221,8 @@ final class StoredValues {
     int size = vector.size();
     long[] seconds = new long[size];
     int[] nanos = new int[size];
-    // one call for each unit, with constants, so that the compiler can avoid divisions
+    // Each unit has its own call with constant arguments, so that the JIT compiler can replace the
+    // divisions by multiplications.
     switch (unit) {
       case MILLIS ->
           splitIntoSecondsAndNanos(vector.values(), size, 1_000L, 1_000_000, seconds, nanos);

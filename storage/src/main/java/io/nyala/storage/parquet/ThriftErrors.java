@@ -11,8 +11,9 @@ final class ThriftErrors {
   private ThriftErrors() {}
 
   /**
-   * Returns whether the bytes are no valid header or end within it. Because the length of the file
-   * is known, this means that the file is damaged.
+   * Returns whether an exception was caused by an invalid or truncated Thrift structure instead of
+   * an I/O failure. A premature end of the data means that the file is damaged, because the length
+   * of the file is known.
    */
   static boolean isDamage(IOException problem) {
     if (problem instanceof EOFException) {

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics that the writer of a Parquet file is known to get wrong. Such statistics are
- * ignored, because a reader that trusts them skips rows that a query asks for.
+ * Describes which statistics the program that wrote a Parquet file is known to get wrong. Such
+ * statistics are ignored, because a reader that trusts them skips matching rows.
  *
  * <table>
  * <caption>Known faults of writers</caption>
@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * Polars (29347)</td>
  * <td>decimals that are stored as bytes are compared without their sign</td></tr>
  * <tr><td>parquet-rs before 5.2</td>
- * <td>texts are compared by their length first (apache/arrow-rs 643)</td></tr>
+ * <td>strings are compared by their length first (apache/arrow-rs 643)</td></tr>
  * </table>
  *
- * <p>parquet-java itself ignores the bounds of texts that have the fault PARQUET-251.
+ * <p>parquet-java itself ignores the bounds of strings that have the fault PARQUET-251.
  *
  * @param tooFewNulls whether the counts of NULLs are too low
  * @param tooManyNulls whether the counts of NULLs are too high
  * @param wrongDecimalBounds whether the bounds of decimals that are stored as bytes are wrong
- * @param wrongTextBounds whether the bounds of texts are wrong
+ * @param wrongTextBounds whether the bounds of strings are wrong
  */
 record WriterFaults(
     boolean tooFewNulls,
@@ -39,13 +39,14 @@ record WriterFaults(
   /**
    * Returns the faults of a writer.
    *
-   * @param creator the {@code created_by} text of the file, null if there is none
+   * @param creator the {@code created_by} string of the file, null if there is none
    */
   static WriterFaults of(@Nullable String creator) {
     Matcher matcher = CREATED_BY_PATTERN.matcher(creator == null ? "" : creator);
     if (!matcher.matches()) {
       throw new IllegalStateException("Unreachable: the pattern for created_by matches every text");
     }
+    // Major and minor version as one number: 1.10 becomes 1_010.
     int version = 1_000 * parseVersionPart(matcher.group(2)) + parseVersionPart(matcher.group(3));
     String writer = matcher.group(1);
     return switch (writer) {

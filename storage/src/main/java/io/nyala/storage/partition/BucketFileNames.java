@@ -9,20 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Determines the bucket number of a file from its name, if the table's bucketing version, the
- * program that wrote the table and the names of all files prove that the number is correct.
+ * Determines the bucket number of a file from its name, and decides whether that number is
+ * reliable. This depends on the table's bucketing version, the program that wrote the table, and
+ * the names of all files of the partition.
  */
 public final class BucketFileNames {
   /**
    * Parameter of tables whose buckets were altered after files had been written, and of partitions
-   * whose buckets differ from the table's. Bucket numbers in the names of their files prove
-   * nothing.
+   * whose buckets differ from the table's. The bucket numbers in their file names are not reliable.
    */
   public static final String BUCKETS_ALTERED = "nyala.buckets.altered";
 
   /**
-   * Hive's names {@code 000003_0} and {@code 000003_0_copy_1}, and both with a suffix after a dot,
-   * as Nyala writes them.
+   * Matches Hive's file names {@code 000003_0} and {@code 000003_0_copy_1}, optionally followed by
+   * a dot and a suffix, which Nyala adds.
    */
   private static final Pattern BUCKET_FILE_NAME =
       Pattern.compile("(\\d{6,9})_\\d{1,6}(?:_copy_\\d{1,6})?(?:\\..*)?");
@@ -50,8 +50,8 @@ public final class BucketFileNames {
   }
 
   /**
-   * Returns whether the name of every file of a partition contains a bucket number of the table. A
-   * single other file means that none of the names proves anything.
+   * Returns whether the name of every file of a partition contains a bucket number of the table. If
+   * a single file has another name, no bucket number of the partition is reliable.
    *
    * @param table a table that is {@linkplain #trusts trusted}
    */

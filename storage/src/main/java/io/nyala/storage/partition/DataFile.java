@@ -65,12 +65,18 @@ public record DataFile(
     return asGrowing(length);
   }
 
-  /** Returns the beginning of a file to which others append. */
+  /**
+   * Returns a copy that covers the first {@code validLength} bytes of a file to which other
+   * processes may still append.
+   */
   public DataFile asGrowing(long validLength) {
     return new DataFile(path, fileId, validLength, Split.GROWING, blockSize, blocks);
   }
 
-  /** Returns what identifies the content of the file. */
+  /**
+   * Returns the path, inode id, length and modification time, which together identify the content
+   * of the file.
+   */
   public FileReference reference() {
     return new FileReference(path, fileId, length, modificationTime);
   }

@@ -20,15 +20,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts partition values between literals and the text that directories and the metastore have.
+ * Converts partition values between literals and their string form in directory names and in the
+ * metastore.
  */
 public final class PartitionValues {
   private PartitionValues() {}
 
   /**
-   * Returns the literal for a raw text, as Hive reads it. A text that cannot be converted is NULL.
-   * The default partition is NULL too, except for a STRING column, which gets the partition's name
-   * as its value.
+   * Parses an unescaped partition value as Hive does. A value that cannot be converted is NULL. The
+   * default partition is NULL too, except for a STRING column, which gets the partition's name as
+   * its value.
    */
   public static Literal parse(DataType type, String text) {
     if (text.equals(PartitionNames.DEFAULT_PARTITION) && type.kind() != TypeKind.STRING) {
@@ -88,8 +89,8 @@ public final class PartitionValues {
   }
 
   /**
-   * Returns the raw text that Hive would write into the partition name for a literal; null for
-   * NULL.
+   * Returns the unescaped string that Hive would write into the partition name for a literal; null
+   * for NULL.
    */
   public static @Nullable String format(Literal literal) {
     Object value = literal.value();

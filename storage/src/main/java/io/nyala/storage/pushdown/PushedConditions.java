@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates the pushed-down conditions of a scan into the condition type of a file format. The
  * result selects at least the rows that the conditions select. A condition that the format cannot
- * express is left out, but never below a negation or inside an OR, where that would lose rows.
+ * express is left out, if it is an operand of AND. Leaving out an operand of OR or NOT would lose
+ * rows, so the whole OR or NOT is left out instead.
  *
  * @param <P> the format's condition type
  */
@@ -176,8 +177,8 @@ public abstract class PushedConditions<P> {
   }
 
   /**
-   * Returns the position of a stored column in the scan's output, or -1 if the expression is no
-   * such column.
+   * Returns the position of a stored column in the scan's output, or -1 if the expression does not
+   * refer to a stored column.
    */
   private int column(Expression expression) {
     return expression instanceof ColumnReference reference

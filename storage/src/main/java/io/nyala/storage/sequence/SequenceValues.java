@@ -57,7 +57,8 @@ public final class SequenceValues {
       }
       long length = isText ? value.readVLong() : value.readNumber(Integer.BYTES);
       if (length != value.remaining()) {
-        throw new DamagedRecordException("the two lengths of a value differ");
+        throw new DamagedRecordException(
+            "the length prefix of a value differs from the length in its record");
       }
       return true;
     } catch (DamagedRecordException e) {

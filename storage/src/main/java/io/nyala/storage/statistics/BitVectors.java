@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes {@link DistinctSketch}es in Hive's serialized form. It begins with {@code HLL},
- * a byte with the number of index bits and the register width, and the estimate. Then follow either
- * the registers, packed to the width of the widest one, or the sorted entries of a sparse sketch as
- * differences. Numbers have variable length, low bits first.
+ * a byte with the number of index bits and the register width, and the estimate. The rest is either
+ * the registers, packed to the width of the largest one, or the sorted entries of a sparse sketch,
+ * delta-encoded. Numbers are unsigned LEB128 varints.
  */
 final class BitVectors {
   private static final byte[] MAGIC = {'H', 'L', 'L'};
@@ -66,8 +66,8 @@ final class BitVectors {
   }
 
   /**
-   * Decodes a sketch. Returns null for other kinds of sketches, such as Hive's older FM, and for
-   * unreadable bytes.
+   * Decodes a sketch. Returns null for other kinds of sketches, such as Hive's older
+   * Flajolet-Martin (FM) sketch, and for unreadable bytes.
    */
   static @Nullable DistinctSketch decode(byte @Nullable [] bytes) {
     if (bytes == null || bytes.length < MAGIC.length + 2) {

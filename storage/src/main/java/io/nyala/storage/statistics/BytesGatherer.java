@@ -7,8 +7,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Gathers statistics of text, whose length is measured in characters, and of BINARY, whose length
- * is measured in bytes. For BINARY no distinct values are counted.
+ * Gathers statistics of strings, whose length is measured in characters, and of BINARY, whose
+ * length is measured in bytes. For BINARY no distinct values are counted.
  */
 final class BytesGatherer extends ColumnGatherer {
   private static final VarHandle LONG_VIEW =
@@ -79,8 +79,8 @@ final class BytesGatherer extends ColumnGatherer {
   }
 
   /**
-   * Combines at most {@link #MAX_PACKED_BYTES} bytes and their number into one long that is
-   * different for all different values.
+   * Combines at most {@link #MAX_PACKED_BYTES} bytes and their number into one long. Different
+   * values give different results.
    */
   private static long packIntoLong(byte[] data, int start, int size) {
     long packed = size + 1L;
@@ -102,7 +102,7 @@ final class BytesGatherer extends ColumnGatherer {
     }
     int continuations = 0;
     for (int i = ascii; i < start + size; i++) {
-      continuations += data[i] < -64 ? 1 : 0;
+      continuations += data[i] < -64 ? 1 : 0; // 0x80 to 0xbf as signed bytes
     }
     return continuations;
   }

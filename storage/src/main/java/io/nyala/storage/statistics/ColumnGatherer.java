@@ -18,8 +18,8 @@ abstract class ColumnGatherer {
   final @Nullable QuantileSketch histogram;
 
   /**
-   * Recently counted values, indexed by some of their bits. Most columns repeat the same values,
-   * which need not be counted again.
+   * A direct-mapped cache of the values that were recently added to the sketch. Most columns repeat
+   * values, and a repeated value need not be hashed again.
    */
   private final long[] recentValues = new long[1 << RECENT_BITS];
 
@@ -92,8 +92,8 @@ abstract class ColumnGatherer {
   }
 
   /**
-   * Returns whether a value was not counted recently. The table of recent values initially contains
-   * only 0, so 0 is looked up in it only after it was counted once.
+   * Adds a value to {@link #recentValues} and returns true if it was not there. Empty slots contain
+   * 0, so the flag {@code zeroSeen} distinguishes the value 0 from an empty slot.
    */
   final boolean isNew(long value) {
     int slot = (int) ((value * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - RECENT_BITS));

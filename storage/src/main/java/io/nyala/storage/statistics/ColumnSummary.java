@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param histogram sketch of the distribution of numbers, or of dates and times as seconds since
  *     1970; absent unless requested
  * @param low smallest value, as a Long, Double, BigDecimal or {@link TimestampValue}. Absent for
- *     text, for columns without values, and if a bound is infinite
+ *     strings, for columns without values, and if a bound is infinite
  * @param high largest value
  * @param averageLength average number of characters per row, of bytes for BINARY; a NULL counts as
  *     0

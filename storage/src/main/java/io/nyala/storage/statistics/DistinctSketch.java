@@ -5,11 +5,11 @@ import java.util.Arrays;
 /**
  * Estimates the number of distinct values with HyperLogLog over 64-bit hashes. The registers have
  * the form that Hive 4 stores as the bit vector of a column, so Hive and Nyala can merge each
- * other's sketches. Few values are stored as 25 bits of each hash, which counts them almost
- * exactly. With more values the standard error is 1.04 / √registers, which is 3 % for Hive's 1,024
- * registers. Not thread-safe.
+ * other's sketches. While there are few values, the sketch is sparse: it stores 25 bits of each
+ * hash, which counts them almost exactly. With more values the standard error is 1.04 / √registers,
+ * which is 3 % for Hive's 1,024 registers. Not thread-safe.
  *
- * <p>The estimate of a filled sketch follows O. Ertl, "New cardinality estimation algorithms for
+ * <p>The estimate of a dense sketch follows O. Ertl, "New cardinality estimation algorithms for
  * HyperLogLog sketches" (2017), which needs no correction tables.
  */
 public final class DistinctSketch {
@@ -30,8 +30,8 @@ public final class DistinctSketch {
   private final long sentinelBit;
 
   /**
-   * Hash table with open addressing. An element has the hash bits above 6 bits of value; 0 is an
-   * empty slot.
+   * Hash table with open addressing. The lowest 6 bits of an entry hold the register value, and the
+   * higher bits hold 25 bits of the hash. 0 marks an empty slot.
    */
   private int[] sparseEntries = new int[INITIAL_SLOTS];
 
@@ -192,7 +192,10 @@ public final class DistinctSketch {
     }
   }
 
-  /** Returns the value of a register for a sketch with fewer index bits. */
+  /**
+   * Converts a register value of this sketch to its value in a sketch with only {@code bits} index
+   * bits.
+   */
   private int valueFor(int bits, int index, int entry) {
     int value = entry & VALUE_MASK;
     int moved = index >>> bits;
@@ -219,6 +222,7 @@ public final class DistinctSketch {
     return Math.round(registers * registers / (2 * Math.log(2) * sum));
   }
 
+  /** The function sigma of Ertl's paper, which corrects for empty registers. */
   private static double sigma(double share) {
     if (share == 1) {
       return Double.POSITIVE_INFINITY;
@@ -236,6 +240,7 @@ public final class DistinctSketch {
     return z;
   }
 
+  /** The function tau of Ertl's paper, which corrects for saturated registers. */
   private static double tau(double share) {
     if (share == 0 || share == 1) {
       return 0;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Gathers statistics for each partition that one task writes. If they take too much memory, further
- * partitions get no statistics. The code that merges the results detects this, because the number
- * of rows is too small. Not thread-safe.
+ * Gathers statistics for each partition that one task writes. If the gatherers exceed their memory
+ * limit, further partitions get no statistics. The code that merges the results detects the gap,
+ * because the statistics then cover fewer rows than were written. Not thread-safe.
  */
 public final class PartitionGatherers {
   private final List<Column> columns;

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Estimates quantiles of numbers with a KLL sketch (Karnin, Lang, Liberty, "Optimal quantile
  * approximation in streams", 2016). The serialized form is that of Apache DataSketches' float
  * sketch, which Hive 4 stores as the histogram of a column. An item of level i stands for 2^i
- * values. A full level passes every other item to the next level. With Hive's k of 200, the error
- * of a rank is at most 1.3 % with a probability of 99 %. Not thread-safe.
+ * values. When a level is full, every second item is promoted to the next level and the remaining
+ * items are dropped. With Hive's k of 200, the error of a rank is at most 1.3 % with a probability
+ * of 99 %. Not thread-safe.
  */
 public final class QuantileSketch {
   /** The size parameter k that Hive uses by default. */
@@ -38,8 +39,8 @@ public final class QuantileSketch {
   private float maximum = Float.NEGATIVE_INFINITY;
 
   /**
-   * Decides which half of a level is passed on. A fixed pseudo-random sequence, so that equal input
-   * gives equal sketches.
+   * State of the pseudo-random generator that decides which half of a level is promoted. The seed
+   * is fixed, so that equal input gives equal sketches.
    */
   private long randomState = 0x9e3779b97f4a7c15L;
 
@@ -104,7 +105,7 @@ public final class QuantileSketch {
     return Math.max(MIN_LEVEL_CAPACITY, (int) Math.floor(exact + 0.5));
   }
 
-  /** Halves the lowest full level. */
+  /** Compacts the lowest full level by promoting every second item. */
   private void compress() {
     int level = 0;
     while (sizes[level] < levelCapacity(level, sizes.length)) {
@@ -117,6 +118,7 @@ public final class QuantileSketch {
     int size = sizes[level];
     Arrays.sort(items, 0, size);
     int left = size & 1; // if the number of items is odd, the smallest one stays
+    // One step of a 64-bit linear congruential generator.
     randomState = randomState * 6_364_136_223_846_793_005L + 1_442_695_040_888_963_407L;
     int first = left + (int) (randomState >>> 63);
     sizes[level] = left;

@@ -4,7 +4,7 @@ import io.nyala.spi.type.TimestampValue;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.TimestampVector;
 
-/** Gathers statistics of timestamps. Hive stores whole seconds of them. */
+/** Gathers statistics of timestamps. Hive's statistics store whole seconds only. */
 final class TimestampGatherer extends ColumnGatherer {
   private long minimum = Long.MAX_VALUE;
   private long maximum = Long.MIN_VALUE;

@@ -98,7 +98,7 @@ public final class JsonFileWriter extends LineFileWriter {
       }
       case ARRAY, MAP -> writeArrayOrMap(type, (RangeVector) values, position);
       case STRUCT -> writeStruct((StructType) type, values, position);
-      default -> throw new IOException("no JSON for " + type.hiveName());
+      default -> throw new IOException("JSON files cannot store the type " + type.hiveName());
     }
   }
 

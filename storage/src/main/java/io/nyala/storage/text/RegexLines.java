@@ -132,7 +132,7 @@ final class RegexLines implements LineFormat {
               + groups
               + " groups, the table has "
               + fileColumns.size()
-              + " columns. Write (?:...) for groups that are no columns");
+              + " columns. Write (?:...) for groups that are not columns");
     }
   }
 

@@ -115,7 +115,8 @@ public final class TextValues {
         int member = 1 + (int) tag;
         writeChild(type.children().get(member), values.children().get(member), position, level + 1);
       }
-      case UNSUPPORTED -> throw new IOException("no text for " + type.hiveName());
+      case UNSUPPORTED ->
+          throw new IOException("Text files cannot store the type " + type.hiveName());
     }
   }
 

@@ -116,7 +116,7 @@ public final class DirectoryResource {
     resource.remove(SearchFilter.SERVICE_NAME);
     if (resource.isEmpty()) {
       throw PolicyAdminException.invalid(
-          "The query string names no resource. Write for example database=sales&table=t");
+          "The query string does not specify a resource. Write for example database=sales&table=t");
     }
     return resource;
   }

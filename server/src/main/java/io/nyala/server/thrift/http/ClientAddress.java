@@ -29,7 +29,7 @@ final class ClientAddress {
   /**
    * Returns the client's address as text; empty if a trusted proxy sent an invalid address.
    *
-   * @param connected the other side of the connection
+   * @param connected the remote address of the TCP connection
    * @param forwarded the values of all {@code X-Forwarded-For} headers, in their order
    */
   Optional<String> of(InetAddress connected, List<String> forwarded) {

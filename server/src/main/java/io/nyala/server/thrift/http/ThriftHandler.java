@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers one Thrift message per POST. Authenticates the request before it reads the body. Accepts
- * only a media type that pages of other sites cannot send without permission, because browsers
- * answer a Negotiate challenge on their own. Runs on Jetty's threads, which may block.
+ * Answers one Thrift message per POST. Authenticates the request before it reads the body. To
+ * prevent cross-site request forgery, it accepts only Thrift's media type, which a browser does not
+ * send to another site without that site's permission. Authentication alone is not enough, because
+ * browsers answer a Negotiate challenge automatically. Runs on Jetty's threads, which may block.
  */
 final class ThriftHandler extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(ThriftHandler.class);
@@ -133,8 +134,8 @@ final class ThriftHandler extends Handler.Abstract {
   }
 
   /**
-   * Returns the users whom the client wants to impersonate. Drivers and Knox write {@code doAs};
-   * Hive ignores case here.
+   * Returns the users whom the client wants to impersonate. Drivers and Apache Knox send the query
+   * parameter {@code doAs}. As in Hive, the case of its name is ignored.
    */
   private static List<String> doAsUsers(Request request) {
     Fields parameters = Request.extractQueryParameters(request);

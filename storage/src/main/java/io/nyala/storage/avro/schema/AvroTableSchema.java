@@ -33,7 +33,7 @@ public final class AvroTableSchema {
 
   private static final String NONE = "none";
 
-  /** Names of the records that enclose the present position; used to detect recursive schemas. */
+  /** Names of the records that enclose the current position; used to detect recursive schemas. */
   private final Set<String> enclosingRecords = new HashSet<>();
 
   private AvroTableSchema() {}
@@ -69,8 +69,8 @@ public final class AvroTableSchema {
   /**
    * Returns the columns of a schema.
    *
-   * @throws IllegalArgumentException if the text is no schema of a record; the message gives the
-   *     reason
+   * @throws IllegalArgumentException if the string is not the schema of a record; the message gives
+   *     the reason
    */
   public static List<Column> columns(String literal) {
     Schema schema;
@@ -122,8 +122,8 @@ public final class AvroTableSchema {
   }
 
   /**
-   * Returns the type of a text. Hive marks VARCHAR and CHAR by logical types that the Avro standard
-   * does not have.
+   * Returns the SQL type of an Avro string. Hive marks VARCHAR and CHAR by logical types that the
+   * Avro standard does not have.
    */
   private static DataType textType(Schema schema) {
     String logical = schema.getProp("logicalType");

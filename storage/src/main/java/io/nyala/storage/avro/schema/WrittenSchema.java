@@ -177,7 +177,8 @@ public final class WrittenSchema {
       case MAP -> mapSchema(type);
       case STRUCT -> recordSchema((StructType) type);
       default ->
-          throw new AvroRuntimeException("they have no type for " + type.hiveName() + " there");
+          throw new AvroRuntimeException(
+              "Avro has no type for " + type.hiveName() + " in this position");
     };
   }
 

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a part of a nested column that is not read or that the file does not have: all are
- * NULL.
+ * A decoder that returns only NULLs. It is used for a part of a nested column that is not projected
+ * or is missing from the file.
  */
 record AbsentValues(FlatVector value) implements ValueDecoder {
   static ColumnValues of(DataType type) {

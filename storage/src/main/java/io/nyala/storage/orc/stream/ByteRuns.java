@@ -9,7 +9,7 @@ final class ByteRuns {
   private static final int MIN_REPEAT = 3;
 
   private final ByteWindow window;
-  private int valuesLeftInRun; // number of values left in the present run
+  private int valuesLeftInRun;
   private boolean inRepeatedRun;
   private byte value;
 

@@ -7,9 +7,9 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sliding window over one stream. The stream is decompressed chunk by chunk into one array. So
- * decoders can loop over an array, and memory is limited whatever the stream's length. Decoders may
- * load eight bytes after the limit but must ignore their content. Not thread-safe.
+ * A sliding window over one stream. The stream is decompressed chunk by chunk into one array, so
+ * that decoders can loop over an array and memory use does not depend on the length of the stream.
+ * Decoders may load eight bytes after the limit but must ignore their content. Not thread-safe.
  */
 final class ByteWindow {
   /**
@@ -181,6 +181,8 @@ final class ByteWindow {
     if (bytes.limit() - at < CHUNK_HEADER_BYTES) {
       return handleIncompleteChunk(part);
     }
+    // The little-endian header holds the chunk's length times 2, plus 1 if the chunk is not
+    // compressed.
     int header =
         bytes.get(at) & 0xff | (bytes.get(at + 1) & 0xff) << 8 | (bytes.get(at + 2) & 0xff) << 16;
     int length = header >>> 1;

@@ -18,8 +18,8 @@ public interface ChunkDecompressor extends AutoCloseable {
    *
    * @param target has room for a whole chunk from {@code at} on
    * @return length of the decompressed chunk
-   * @throws CorruptStreamException if the bytes are no compressed chunk, or if the result is too
-   *     long
+   * @throws CorruptStreamException if the bytes are not a valid compressed chunk, or if the result
+   *     is too long
    */
   int decompress(ByteBuffer chunk, byte[] target, int at);
 
@@ -100,8 +100,8 @@ public interface ChunkDecompressor extends AutoCloseable {
       if (at > 0 && spare.length == 0) {
         spare = new byte[chunkSize];
       }
-      // some of these codecs miscalculate the room after an offset, so the output always begins at
-      // 0
+      // Always decompresses to offset 0 of an array, because some of orc-core's codecs miscalculate
+      // the available space for other offsets.
       byte[] into = at > 0 ? spare : target;
       ByteBuffer out = ByteBuffer.wrap(into, 0, chunkSize);
       try {

@@ -5,8 +5,9 @@ import io.nyala.storage.orc.stream.OrcColumnDecoder.RowIndexLookup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a top-level or child column: which of them are NULL, and the values that are not.
- * Below a list, positions count elements and not rows. Not thread-safe.
+ * Decodes a top-level or child column by combining its PRESENT stream, which marks the NULLs, with
+ * its non-NULL values. For the child of a list or map, positions refer to elements instead of rows.
+ * Not thread-safe.
  */
 final class ColumnValues {
   private static final int SKIP_BATCH_SIZE = 4096;

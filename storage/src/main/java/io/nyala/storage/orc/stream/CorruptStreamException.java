@@ -1,8 +1,8 @@
 package io.nyala.storage.orc.stream;
 
 /**
- * The content of a stream does not follow the ORC format. The message names neither the file nor
- * the column; the caller adds them.
+ * Thrown if the content of a stream violates the ORC format. The message contains neither the file
+ * nor the column; the caller adds them.
  */
 public final class CorruptStreamException extends RuntimeException {
   private static final long serialVersionUID = 1L;

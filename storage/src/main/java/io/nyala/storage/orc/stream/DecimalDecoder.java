@@ -82,8 +82,8 @@ final class DecimalDecoder implements ValueDecoder {
     int at = 0;
     while (at < nonNullCount) {
       window.fill(MAX_BYTES);
-      // decode as many numbers as certainly end inside the window; near its end decode them one by
-      // one
+      // Decodes without bounds checks as many numbers as are guaranteed to end inside the window.
+      // Near the end of the window, numbers are decoded one by one with bounds checks.
       int sure = (window.limit - window.position) / MAX_BYTES;
       if (sure == 0) {
         values[at++] = readVarintChecked();
@@ -147,7 +147,7 @@ final class DecimalDecoder implements ValueDecoder {
     return IntegerRuns.decodeZigzag(joinSevenBitGroups(eight & -1L >>> (Long.SIZE - bits)));
   }
 
-  /** Skips numbers by counting their last bytes, eight bytes at a time. */
+  /** Skips varints by counting the bytes without a continuation bit, eight bytes at a time. */
   private void skipNumbers(long count) {
     long left = count;
     while (left > 0) {
@@ -199,7 +199,7 @@ final class DecimalDecoder implements ValueDecoder {
         at += Long.BYTES;
         position += Long.BYTES;
       } else {
-        int start = 0; // number of bits of the eight bytes that are decoded
+        int start = 0; // Number of bits of this word that are already decoded.
         do {
           int next = Long.numberOfTrailingZeros(ends) + 1;
           int above = Long.SIZE - next;

@@ -36,8 +36,8 @@ final class DictionaryBytes implements ValueDecoder {
   }
 
   /**
-   * Returns whether a dictionary is small enough to be passed on. Otherwise each row gets a copy of
-   * its string.
+   * Returns whether a dictionary is small enough to be shared by dictionary vectors. Otherwise each
+   * row gets a copy of its string.
    */
   static boolean isShareable(int entries, long bytes) {
     return entries <= MAX_SHARED_DICTIONARY_ENTRIES && bytes <= MAX_SHARED_DICTIONARY_BYTES;
@@ -96,7 +96,8 @@ final class DictionaryBytes implements ValueDecoder {
   }
 
   /**
-   * Returns true for columns without NULLs, because only the requested rows need to be looked up.
+   * Returns true for columns without NULLs. A selective read looks up only the requested rows in
+   * the dictionary.
    */
   @Override
   public boolean isSelective(boolean nullable) {

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Selects the elements of a batch's lists that are decoded. These are either all elements or those
- * of few rows. Unwanted elements between two rows are decoded too if that is cheaper than skipping
- * them.
+ * Collects the ranges of list elements that must be decoded for a batch: either all elements, or
+ * those of the rows that a filter selected. Unselected elements between two rows are decoded too if
+ * that is cheaper than skipping them.
  */
 final class ElementRuns {
   private static final int MAX_DECODED_GAP = 32;
@@ -20,7 +20,7 @@ final class ElementRuns {
   private record ElementRun(int from, int end) {}
 
   private final List<ElementRun> runs = new ArrayList<>();
-  private int elementsInCompletedRuns; // number of elements in the completed runs
+  private int elementsInCompletedRuns;
   private int runStart;
   private int end;
 
@@ -70,7 +70,7 @@ final class ElementRuns {
           Vector piece = elements.read(Math.min(run.end - passed, MAX_PREALLOCATED_ELEMENTS));
           pieces.add(piece);
           if (piece.size() == MAX_PREALLOCATED_ELEMENTS) {
-            // the piece itself and its copy in the joined vector
+            // Reserves memory for the piece and for its copy in the joined vector.
             long bytes = 2 * piece.retainedBytes();
             memory.reserve(bytes);
             charged += bytes;

@@ -29,7 +29,7 @@ abstract class IntegerRuns {
   /**
    * Creates a decoder.
    *
-   * @param version2 whether the column's encoding is one of version 2
+   * @param version2 whether the column uses version 2 of the run-length encoding
    */
   static IntegerRuns of(ByteWindow window, boolean version2, boolean signed) {
     return version2 ? new IntegerRunsV2(window, signed) : new IntegerRunsV1(window, signed);
@@ -42,9 +42,9 @@ abstract class IntegerRuns {
   abstract void decode(long[] target, int from, int length);
 
   /**
-   * Decodes consecutive runs as long as they are simple, end before {@code end}, and lie completely
-   * in the window. This is a fast path for columns with few different values, which have a run for
-   * every few rows.
+   * Decodes consecutive runs as long as the subclass has a fast path for their kind, they end
+   * before {@code end}, and they are completely inside the window. This speeds up columns with few
+   * different values, which have a run for every few rows.
    *
    * @return position in the target after the last decoded value; {@code from} if there was none
    */

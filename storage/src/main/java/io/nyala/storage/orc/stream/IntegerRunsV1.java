@@ -2,7 +2,8 @@ package io.nyala.storage.orc.stream;
 
 /**
  * Decodes run-length encoding version 1. A first byte from 0 to 127 begins a run of 3 to 130 values
- * with a constant difference. A negative first byte gives the number of single values that follow.
+ * with a constant difference. A negative first byte gives the number of literal values that follow,
+ * negated.
  */
 final class IntegerRunsV1 extends IntegerRuns {
   private static final int MIN_REPEAT = 3;

@@ -5,6 +5,11 @@ import java.util.Arrays;
 /**
  * Decodes run-length encoding version 2: short repeats, directly packed values, patched base, and
  * deltas.
+ *
+ * <p>The two highest bits of a run's first byte select the kind. In a short repeat, the next three
+ * bits hold the size of the value in bytes minus 1, and the lowest three bits hold the length minus
+ * 3. In the other kinds, the next five bits are an index into {@link #BIT_WIDTHS}, and the lowest
+ * bit and the second byte hold the length minus 1.
  */
 final class IntegerRunsV2 extends IntegerRuns {
   private static final int SHORT_REPEAT = 0;
@@ -13,7 +18,7 @@ final class IntegerRunsV2 extends IntegerRuns {
   private static final int DELTA = 3;
   private static final int MIN_REPEAT = 3;
 
-  /** Values with more bits than this may not lie completely in one loaded long. */
+  /** Widest value that one 8-byte load always contains, at any bit offset within the first byte. */
   private static final int MAX_LOADED_WIDTH = 56;
 
   private static final int[] BIT_WIDTHS = {
@@ -217,9 +222,7 @@ final class IntegerRunsV2 extends IntegerRuns {
     return value;
   }
 
-  /**
-   * Returns the width that packed patches are stored with, which may be larger than the given one.
-   */
+  /** Rounds a bit width up to the next width that the encoding supports. */
   private static int closestWidth(int bits) {
     for (int width : BIT_WIDTHS) {
       if (width >= bits) {

@@ -3,8 +3,8 @@ package io.nyala.storage.orc.stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves consecutive values to the rows that are not null. Works in place, from the end of the
- * array.
+ * Spreads the densely packed non-NULL values at the start of an array to the positions of their
+ * rows. Works in place, from the end of the array.
  */
 public final class NullExpansion {
   private NullExpansion() {}

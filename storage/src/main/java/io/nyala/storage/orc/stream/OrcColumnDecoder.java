@@ -4,7 +4,7 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.storage.column.ColumnRows;
 
 /**
- * Decodes one column of one stripe, in ascending order only. Rows that are not requested are
+ * Decodes one column of one stripe, in ascending row order only. Rows that are not requested are
  * skipped, with the row index if there is one. Not thread-safe; another thread may continue after a
  * safe hand-over.
  */
@@ -57,7 +57,7 @@ public final class OrcColumnDecoder implements ColumnRows {
 
   private void moveTo(long target) {
     if (target < row) {
-      throw new IllegalStateException("row " + target + " of the stripe was passed, now at " + row);
+      throw new IllegalStateException("Cannot go back to row " + target + " from row " + row);
     }
     if (rowsPerGroup > 0 && target / rowsPerGroup > row / rowsPerGroup) {
       int group = (int) (target / rowsPerGroup);

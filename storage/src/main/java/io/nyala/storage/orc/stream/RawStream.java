@@ -31,7 +31,7 @@ public final class RawStream {
   /**
    * Adds a part.
    *
-   * @param bytes a heap buffer; the part lies between its position and its limit
+   * @param bytes a heap buffer; the part consists of the bytes from its position to its limit
    */
   public void add(long offset, ByteBuffer bytes) {
     parts.add(new Part(offset, bytes));

@@ -3,8 +3,8 @@ package io.nyala.storage.orc.stream;
 import java.util.List;
 
 /**
- * The positions of a column's streams at the beginning of one row group. They are read one after
- * the other.
+ * The positions of a column's streams at the beginning of one row group. The decoders of the
+ * streams consume the positions in order.
  */
 public final class RowIndexPositions {
   private final List<Long> positions;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param fileType the file's type
  * @param elementCount for a column below a list or map: number of values in the file that are not
  *     NULL, 0 if unknown. -1 for a column with one value per row
- * @param children the columns below, in the order of the table's type; for a union, its members.
+ * @param children the child columns, in the order of the table's type; for a union, its members.
  *     Null for those that are not read or that the file does not have
  */
 public record StoredColumn(

@@ -17,8 +17,8 @@ import org.apache.orc.TypeDescription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One column of one stripe: its streams, the columns below it, and everything that is needed to
- * decode them.
+ * One column of one stripe: its streams, its child columns, and everything that is needed to decode
+ * them.
  *
  * @param streams the streams that exist and were read
  * @param index finds the row groups of the stripe; null if the row index was not read
@@ -99,7 +99,7 @@ public record StripeColumn(
     return new ColumnValues(present, decoder(column.fileType()), index);
   }
 
-  /** Returns the values of the columns below. Columns that are not read have only NULLs. */
+  /** Returns the values of the child columns. Columns that are not read have only NULLs. */
   private List<ColumnValues> childValues(List<DataType> types) {
     List<ColumnValues> below = new ArrayList<>(types.size());
     for (int i = 0; i < types.size(); i++) {

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes unions: a stream of tags, and each value in the member that its tag names. */
+/**
+ * Decodes unions. A stream holds the tag of each value, and the value is stored in the child column
+ * that the tag selects.
+ */
 record UnionValues(ByteRuns tags, List<ColumnValues> members) implements ValueDecoder {
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {

@@ -3,7 +3,7 @@ package io.nyala.storage.orc.stream;
 import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes those values of one column that are not null. */
+/** Decodes the non-NULL values of one column. */
 interface ValueDecoder {
   /**
    * Decodes the next rows.
@@ -36,7 +36,10 @@ interface ValueDecoder {
     throw new UnsupportedOperationException("This decoder does not support selective reads");
   }
 
-  /** Skips values. Callers skip a limited number at once. */
+  /**
+   * Skips values. The count is small enough for an implementation to allocate an array of that
+   * size.
+   */
   void skip(int nonNullCount);
 
   /** Moves to the positions that the column's own streams have at the beginning of a row group. */

@@ -21,7 +21,7 @@ final class ByteValues {
     lengths = new int[capacity];
   }
 
-  /** Makes room for {@code more} bytes after the present ones. */
+  /** Makes room for {@code more} bytes after the bytes that are already used. */
   void reserve(long more) {
     long wanted = usedBytes + more + PageCursor.PADDING;
     if (wanted > Integer.MAX_VALUE - 64) {

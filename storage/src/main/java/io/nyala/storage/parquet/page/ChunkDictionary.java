@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A small dictionary of strings is passed on as a dictionary vector, so that filters and GROUP
  * BY can work on entry numbers. For a large one each batch gets copies of its own strings;
  * otherwise every batch that is kept would hold the whole dictionary in memory. Numbers and times
- * are always looked up at once, because loops over plain arrays are faster.
+ * are always copied out of the dictionary into flat vectors, because loops over plain arrays are
+ * faster.
  */
 final class ChunkDictionary {
   private static final int MAX_SHARED_DICTIONARY_BYTES = 128 << 10;
@@ -64,6 +65,7 @@ final class ChunkDictionary {
   void checkIds(int[] ids, int count) {
     int bad = 0;
     for (int i = 0; i < count; i++) {
+      // The result is negative if an id is negative or greater than size - 1.
       bad |= ids[i] | size - 1 - ids[i];
     }
     if (bad < 0) {

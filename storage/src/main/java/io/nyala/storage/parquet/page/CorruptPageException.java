@@ -1,8 +1,8 @@
 package io.nyala.storage.parquet.page;
 
 /**
- * The content of a page does not follow the Parquet format. The message names neither the file nor
- * the column; the caller adds them.
+ * Thrown if the content of a page violates the Parquet format. The message contains neither the
+ * file nor the column; the caller adds them.
  */
 public final class CorruptPageException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -50,8 +50,8 @@ final class CurrentPage {
   /**
    * Opens a page.
    *
-   * @param pages all pages of the column chunk. Earlier pages are read again if the strings of this
-   *     one continue those of the page before, see {@link
+   * @param pages all pages of the column chunk. Earlier pages are read again if the first string of
+   *     this page shares a prefix with the last string of the previous page, see {@link
    *     DeltaStrings.Prefixed#continuesPreviousPage}
    * @param number position of the page in the list
    */
@@ -84,7 +84,7 @@ final class CurrentPage {
     if (page.compressed()) {
       data = new byte[Math.addExact(page.size(), PageCursor.PADDING)];
       System.arraycopy(page.bytes(), 0, data, 0, levels);
-      // skip the codec for a page with only NULLs, which the writer did not compress
+      // A page with only NULLs has no compressed values, so the codec is not called.
       if (length > levels || page.size() > levels) {
         codec.decompress(page.bytes(), levels, length - levels, data, levels, page.size() - levels);
       }
@@ -225,7 +225,7 @@ final class CurrentPage {
     };
   }
 
-  /** Copies the bytes of the wanted values only. */
+  /** Copies the bytes of the selected values only. */
   private static BytesVector bytes(PageValues from, boolean @Nullable [] nulls, int[] wanted) {
     ByteValues bytes = new ByteValues(wanted.length);
     boolean[] absent = nulls == null ? null : new boolean[wanted.length];

@@ -8,7 +8,7 @@ import org.apache.parquet.format.Encoding;
  * compressed together.
  *
  * @param firstRow number of the first row in the row group
- * @param rows number of rows in the page; -1 if only the repetition levels tell it
+ * @param rows number of rows in the page; -1 for a dictionary page
  * @param values number of values, including nulls
  * @param levelBytes second version: length of the repetition levels, then of the definition levels;
  *     null for the first version

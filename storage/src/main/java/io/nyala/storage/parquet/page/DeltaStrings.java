@@ -6,8 +6,9 @@ package io.nyala.storage.parquet.page;
  */
 final class DeltaStrings {
   /**
-   * More values than any writer puts into a page. A page that claims more is rejected, because
-   * arrays of that length are allocated before the values are read.
+   * Upper limit for the number of values in a page, which no known writer reaches. A page that
+   * claims more is rejected, because arrays of that length are allocated before the values are
+   * read.
    */
   private static final int MAX_VALUES = 1 << 24;
 
@@ -104,7 +105,7 @@ final class DeltaStrings {
     }
 
     /**
-     * Sets the value that the first value continues.
+     * Takes the last value of the previous page as the prefix source for this page's first value.
      *
      * @param before strings of the page before; all of them are skipped
      */

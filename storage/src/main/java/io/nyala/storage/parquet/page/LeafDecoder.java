@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a leaf column of a nested column, including its levels. Only the levels tell which page
- * contains a row, so all pages are opened one after the other. Not thread-safe.
+ * Decodes a leaf column of a nested column, including its levels. Row boundaries can only be found
+ * from the repetition levels, so all pages are opened one after the other. Not thread-safe.
  */
 public final class LeafDecoder {
   private final ColumnShape shape;
@@ -43,7 +43,8 @@ public final class LeafDecoder {
   }
 
   /**
-   * The entries of some rows.
+   * The levels and values of consecutive rows. An entry is one pair of repetition level and
+   * definition level.
    *
    * @param values has one position for each entry whose definition level is at least {@code
    *     slotDefinitionLevel}
@@ -122,7 +123,7 @@ public final class LeafDecoder {
     return levels;
   }
 
-  /** Reads the entries from {@code first} up to the present position. */
+  /** Reads the entries from {@code first} up to the current position. */
   private void readPiece(int first, @Nullable BatchParts into) {
     int slots = 0;
     int nonNullCount = 0;

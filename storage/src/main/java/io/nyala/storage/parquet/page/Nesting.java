@@ -15,8 +15,8 @@ public sealed interface Nesting {
   int definition();
 
   /**
-   * Returns the position of the leaf column, this one or one below it, whose levels determine the
-   * node's structure.
+   * Returns the index of the leaf column from whose levels this node's NULLs and lengths are
+   * computed. It is the node itself or one of its descendants.
    */
   int witness();
 

@@ -51,7 +51,7 @@ final class PageCursor {
     }
   }
 
-  /** Returns a cursor over the next {@code count} bytes and skips them here. */
+  /** Returns a cursor over the next {@code count} bytes and moves this cursor past them. */
   PageCursor slice(int count) {
     require(count);
     PageCursor slice = new PageCursor(data, position, position + count);

@@ -1,8 +1,8 @@
 package io.nyala.storage.parquet.page;
 
 /**
- * Reads the values of one page that are not null, in order. Results are written to the beginning of
- * the given arrays. An encoding implements only the methods for the types that it supports. Not
+ * Reads the non-NULL values of one page, in order. Results are written to the beginning of the
+ * given arrays. An encoding implements only the methods for the types that it supports. Not
  * thread-safe.
  */
 abstract class PageValues {

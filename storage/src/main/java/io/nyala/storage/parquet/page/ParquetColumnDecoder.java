@@ -57,7 +57,9 @@ public final class ParquetColumnDecoder implements ColumnRows {
     }
   }
 
-  /** Returns true, because pages without a wanted row are not even decompressed. */
+  /**
+   * Returns true, because a selective read does not decompress pages that contain no selected row.
+   */
   @Override
   public boolean isSelective() {
     return true;

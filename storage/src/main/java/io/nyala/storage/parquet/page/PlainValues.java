@@ -107,8 +107,8 @@ final class PlainValues {
   }
 
   /**
-   * Decodes byte strings that each follow their length. They are copied in one piece, including the
-   * lengths.
+   * Decodes byte strings that each have a 4-byte length prefix. All strings of a call are copied
+   * with one array copy, including the prefixes.
    */
   static final class Strings extends PageValues {
     private final PageCursor in;

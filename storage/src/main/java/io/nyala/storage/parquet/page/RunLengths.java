@@ -15,10 +15,10 @@ final class RunLengths {
   private final int mask;
   private final int[] scratch = new int[SCRATCH_VALUES];
 
-  private int valuesLeftInRun; // number of values left in the present run
+  private int valuesLeftInRun;
   private boolean inRepeatedRun;
   private int value;
-  private int packedFrom; // first byte of the present bit-packed run
+  private int packedFrom; // first byte of the current bit-packed run
   private long packedBit; // bit position of the next value, relative to packedFrom
 
   /**
@@ -46,7 +46,8 @@ final class RunLengths {
       in.position += bytes;
       valuesLeftInRun = (int) Math.min(count, Integer.MAX_VALUE);
     } else {
-      // the last run may be incomplete: bytes of values that nobody reads may be missing
+      // A bit-packed run has count groups of 8 values. The last run may be truncated, because
+      // writers can omit the bytes of the values that only pad the last group.
       long bytes = Math.min(in.available(), Math.min(count, Integer.MAX_VALUE) * bitWidth);
       long values = bitWidth == 0 ? count << 3 : (bytes << 3) / bitWidth;
       valuesLeftInRun = (int) Math.min(Integer.MAX_VALUE, Math.min(values, count << 3));

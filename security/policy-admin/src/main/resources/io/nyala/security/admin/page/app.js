@@ -1,4 +1,4 @@
-// Which page the address names.
+// Entry point: shows the page that the fragment of the URL selects, such as #policy/7.
 
 import {showAudit} from './audit.js';
 import {showEditor} from './editor.js';
@@ -21,7 +21,7 @@ const show = attempt(async () => {
   main.replaceChildren(...content);
   (main.querySelector('[autofocus]') ?? main).focus();
   sayWhatWasDone();
-  document.body.dataset.page = page; // for whoever waits until it is there
+  document.body.dataset.page = page; // Browser tests wait for this attribute.
 });
 
 addEventListener('hashchange', show);

@@ -1,4 +1,4 @@
-// What was asked of the policies, and why it was decided so.
+// The audit page: searches the recorded access decisions and explains them.
 
 import {ask, attempt, element, input, labelled, resourceText, select, SERVICE, table} from './rest.js';
 

@@ -1,9 +1,10 @@
-// One policy. What the form does not show of it (conditions, schedules, labels) stays as it is.
+// The editor for one policy. Fields that the form does not show (conditions, schedules, labels) are preserved.
 
 import {draft} from './inquiry.js';
 import {TYPES} from './policies.js';
 import {ask, attempt, element, input, labelled, said, select, SERVICE, words} from './rest.js';
 
+/** The lists of items in a policy with their headings, indexed by policy type: access, mask, row filter. */
 const KINDS = [
   {
     'policyItems': 'Allow',
@@ -15,7 +16,7 @@ const KINDS = [
   {'rowFilterPolicyItems': 'Row filters'},
 ];
 
-/** What policies can be on, by the last name that it needs. */
+/** Display names of the resource hierarchies, keyed by the lowest level of each hierarchy. */
 const TITLES = {
   column: 'Columns of tables',
   udf: 'Functions',
@@ -31,7 +32,7 @@ function newPolicy(type) {
   return {name: '', policyType: type, isEnabled: true, isAuditEnabled: true, resources: {}};
 }
 
-/** The names that a resource needs, from the top down, for everything that such a policy can be on. */
+/** Returns the resource hierarchies that a policy type supports, such as ['database', 'table', 'column']. */
 function hierarchies(type, {resources, dataMaskDef, rowFilterDef}) {
   if (type !== 0) {
     return [((type === 1 ? dataMaskDef : rowFilterDef)?.resources ?? []).map(({name}) => name)];
@@ -89,7 +90,7 @@ function readResources(form, old) {
   return resources;
 }
 
-/** The fields of one item; `read` on the element gives it back. */
+/** Creates the form fields of one policy item. The returned element's `read()` returns the edited item. */
 function itemFields(item, kind, definition) {
   const users = input('users', join(item.users));
   const groups = input('groups', join(item.groups));
@@ -141,7 +142,7 @@ function itemsFieldset(policy, kind, title, definition) {
   return element('fieldset', {name: kind}, element('legend', {}, title), items, add);
 }
 
-/** The policy as the form has it now. */
+/** Returns a copy of the policy with the current values of the form. */
 function read(form, policy) {
   const changed = {
     ...policy,
@@ -190,7 +191,7 @@ function editorForm(policy, definition) {
   return form;
 }
 
-/** What was tried before it was saved goes on as it was. */
+/** Returns the unsaved draft of a policy if there is one, so that editing continues after a test. */
 const tried = id => String(draft.policy?.id ?? 'new') === id ? draft.policy : null;
 
 export async function showEditor(id) {

@@ -1,4 +1,4 @@
-// What policies say to a user, now and with a draft.
+// The page "Test access": evaluates a user's request under the current policies and under a draft.
 
 import {ask, attempt, element, input, labelled, select, SERVICE, table, words} from './rest.js';
 
@@ -7,7 +7,7 @@ export const draft = {policy: null};
 
 const policyLink = id => element('a', {href: `#policy/${id}`}, `policy ${id}`);
 
-/** What was decided for a statement, each with its policy. */
+/** Lists the access decisions for a statement, each with a link to the deciding policy. */
 const steps = decisions => element('ul', {}, decisions.map(({access, resource, columns, allowed, policyId, reason}) =>
   element('li', {class: allowed ? 'quiet' : 'bad'}, `${access} ${resource}${columns.length ? ` (${columns.join(', ')})` : ''}: ${reason}`,
       policyId > 0 ? [', ', policyLink(policyId)] : [])));
@@ -31,7 +31,7 @@ function row(outcome) {
       changed ? verdict(then) : element('td', {class: 'quiet'}, 'unchanged'));
 }
 
-/** A name, a place or, with words in it, a statement. */
+/** Parses the input as SQL if it contains white space, as a path if it contains a slash, or else as db.table.column. */
 function wish(text, access) {
   if (/\s/.test(text)) {
     return {sql: text};
@@ -42,7 +42,7 @@ function wish(text, access) {
   return {access, resource};
 }
 
-/** Who might want to read what: the first users and tables that policies name, else the reader himself. */
+/** Returns example pairs of user and table: up to two from the policies, and one for the logged-in user. */
 function examples(policies, me) {
   const found = policies.flatMap(({resources, policyItems = []}) => {
     const names = ['database', 'table'].map(kind => resources[kind]?.values[0]).filter(name => name && !/[*?]/.test(name));

@@ -6,7 +6,7 @@ export const TYPES = [[0, 'Access'], [1, 'Mask'], [2, 'Row filter']];
 
 const ITEMS = ['policyItems', 'denyPolicyItems', 'allowExceptions', 'denyExceptions', 'dataMaskPolicyItems', 'rowFilterPolicyItems'];
 
-/** Everybody whom a policy names. */
+/** Returns the users, groups and roles in the items of a policy, formatted for display. */
 const people = policy => {
   const names = ITEMS.flatMap(kind => policy[kind] ?? [])
       .flatMap(item => [...item.users ?? [], ...(item.groups ?? []).map(group => `@${group}`), ...(item.roles ?? []).map(role => `role ${role}`)]);

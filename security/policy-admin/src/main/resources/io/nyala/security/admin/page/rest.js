@@ -1,8 +1,8 @@
-// The policy admin's REST, and elements for what it answers.
+// Shared by all pages: the client for the policy admin's REST interface, and functions that build DOM elements.
 
 export const SERVICE = '/service/public/v2/api';
 
-/** Asks; the answer as an object. An error has the server's own words. */
+/** Sends a request and returns the parsed JSON response. On failure, throws an Error with the server's message. */
 export async function ask(method, path, body) {
   const response = await fetch(path, {
     method,
@@ -15,14 +15,14 @@ export async function ask(method, path, body) {
     try {
       reason = JSON.parse(text).msgDesc || text;
     } catch {
-      // not from the REST itself
+      // The body is not JSON, for example an error page of a proxy. It is shown unchanged.
     }
     throw new Error(reason || `The server answered with status ${response.status}`);
   }
   return text ? JSON.parse(text) : null;
 }
 
-/** An element. Text stays text: nothing that comes from a policy or a log is ever read as HTML. */
+/** Creates a DOM element. String children become text nodes, so data from policies or logs is never parsed as HTML. */
 export function element(name, attributes = {}, ...children) {
   const made = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
@@ -60,7 +60,7 @@ export function table(head, rows, none) {
         element('tbody', {}, rows.map(row => titled(row, head))));
 }
 
-/** Each cell with the title of its column, which stands beside it where the window is narrow. */
+/** Stores the column title in each cell of a row. The style sheet shows it beside the cell in narrow windows. */
 function titled(row, head) {
   [...row.children].forEach((cell, i) => { cell.dataset.title = head[i]; });
   return row;
@@ -70,13 +70,13 @@ export const words = text => text.split(',').map(word => word.trim()).filter(wor
 
 const ORDER = ['database', 'table', 'column', 'udf', 'url', 'global', 'hiveservice', 'tag'];
 
-/** As `database sales / table *`. */
+/** Formats the resources of a policy, for example as `database sales / table *`. */
 export const resourceText = resources => Object.entries(resources || {})
     .sort(([a], [b]) => ORDER.indexOf(a) - ORDER.indexOf(b))
     .map(([kind, of]) => `${kind} ${of.isExcludes ? 'other than ' : ''}${of.values.join(', ')}`)
     .join(' / ');
 
-/** Says something above the page, to screen readers too. */
+/** Shows a message above the page, which screen readers also announce. An empty string hides the message. */
 export function say(text, bad = false) {
   const message = document.getElementById('message');
   message.textContent = text;
@@ -86,7 +86,7 @@ export function say(text, bad = false) {
 
 let later = '';
 
-/** Says it once the page that comes next is there. */
+/** Stores a message that is shown after the next page has loaded. */
 export function said(text) {
   later = text;
 }
@@ -96,7 +96,7 @@ export function sayWhatWasDone() {
   later = '';
 }
 
-/** Runs what a button or form is for; a failure is said, not lost. */
+/** Wraps an event handler, so that its errors are shown as a message above the page. */
 export function attempt(action) {
   return async event => {
     event?.preventDefault();
