@@ -34,10 +34,10 @@ public record ExemptTablesAccess(AccessControl policies, Predicate<TableName> ex
 
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
-    List<AccessRequest> asked =
+    List<AccessRequest> checkedRequests =
         requests.stream().filter(request -> !isExempt(request.object())).toList();
-    if (!asked.isEmpty()) {
-      policies.require(context, asked);
+    if (!checkedRequests.isEmpty()) {
+      policies.require(context, checkedRequests);
     }
   }
 

@@ -29,7 +29,9 @@ public final class FilesAsTable {
     this.table = table;
     this.filePartitions =
         filePartitions.stream()
-            .map(place -> new PartitionSnapshot("", List.of(), place, table.storage(), Map.of()))
+            .map(
+                location ->
+                    new PartitionSnapshot("", List.of(), location, table.storage(), Map.of()))
             .toList();
   }
 
@@ -86,8 +88,8 @@ public final class FilesAsTable {
     }
 
     @Override
-    public TableName resolveUserName(TableName written) {
-      return hasName(written) ? written : delegate.resolveUserName(written);
+    public TableName resolveUserName(TableName name) {
+      return hasName(name) ? name : delegate.resolveUserName(name);
     }
 
     @Override

@@ -82,16 +82,16 @@ public record OwnedAccess(AccessControl policies, Owners owners) implements Acce
       return visible;
     }
     String user = context.identity().user();
-    Set<T> shown = new HashSet<>(visible);
-    Map<String, Set<TableName>> owned = new HashMap<>();
+    Set<T> visibleByPolicy = new HashSet<>(visible);
+    Map<String, Set<TableName>> ownedTablesByDatabase = new HashMap<>();
     return objects.stream()
         .filter(
             object -> {
-              if (shown.contains(object)) {
+              if (visibleByPolicy.contains(object)) {
                 return true;
               }
               if (object instanceof TableObject table
-                  && !owned
+                  && !ownedTablesByDatabase
                       .computeIfAbsent(table.database(), name -> owners.tablesOwnedBy(user, name))
                       .contains(new TableName(table.database(), table.table()))) {
                 return false;

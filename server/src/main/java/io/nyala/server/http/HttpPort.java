@@ -67,11 +67,11 @@ public final class HttpPort {
    * Adds the port to a server that has not started.
    *
    * @param tls empty for clear text
-   * @param connections maximum number of open connections; further clients wait until a connection
-   *     is closed or reaches its idle timeout
+   * @param maxConnections maximum number of open connections; further clients wait until a
+   *     connection is closed or reaches its idle timeout
    */
   public static ServerConnector addConnector(
-      Server server, String host, int port, Optional<ServerTls> tls, int connections) {
+      Server server, String host, int port, Optional<ServerTls> tls, int maxConnections) {
     HttpConfiguration http = new HttpConfiguration();
     http.setSendServerVersion(false);
     http.setRequestHeaderSize(MAX_HEADER_BYTES);
@@ -94,7 +94,7 @@ public final class HttpPort {
     connector.setHost(host);
     connector.setPort(port);
     server.addConnector(connector);
-    server.addBean(new NetworkConnectionLimit(connections, connector));
+    server.addBean(new NetworkConnectionLimit(maxConnections, connector));
     return connector;
   }
 

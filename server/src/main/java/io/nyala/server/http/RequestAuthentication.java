@@ -79,9 +79,9 @@ public final class RequestAuthentication {
     String token = request.getHeaders().get(TOKEN_HEADER);
     String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
     if (token == null && header == null) {
-      Optional<Proof> known = authenticateByCookie(request, address);
-      if (known.isPresent()) {
-        return known;
+      Optional<Proof> cookieProof = authenticateByCookie(request, address);
+      if (cookieProof.isPresent()) {
+        return cookieProof;
       }
     }
     if (token != null && tokens.isPresent()) {
@@ -116,11 +116,11 @@ public final class RequestAuthentication {
   }
 
   private Optional<Proof> authenticateByCookie(Request request, String address) {
-    boolean anyPageCanSendIt =
+    boolean mayBeCrossSite =
         !request.getMethod().equals("GET")
             && !isThrift(request)
             && CSRF_HEADERS.stream().noneMatch(name -> request.getHeaders().contains(name));
-    if (cookies.isEmpty() || anyPageCanSendIt) {
+    if (cookies.isEmpty() || mayBeCrossSite) {
       return Optional.empty();
     }
     return Request.getCookies(request).stream()
@@ -130,9 +130,9 @@ public final class RequestAuthentication {
   }
 
   private Optional<Proof> authenticateByToken(
-      String token, DelegationTokens living, Response response, String address) {
+      String token, DelegationTokens validTokens, Response response, String address) {
     try {
-      return Optional.of(new Proof(Authority.DELEGATION_TOKEN, living.ownerOf(token)));
+      return Optional.of(new Proof(Authority.DELEGATION_TOKEN, validTokens.ownerOf(token)));
     } catch (NyalaException e) {
       LOG.info("a delegation token from {} was refused: {}", address, e.getMessage());
       onRefusedLogin.accept(address, String.valueOf(e.getMessage()));

@@ -81,7 +81,7 @@ final class StatusHandler extends Handler.Abstract {
     String address = Request.getRemoteAddr(request);
     Optional<Proof> proof = authentication.authenticate(request, response, address);
     try {
-      return proof.map(known -> mapping.userOf(known.name()));
+      return proof.map(validProof -> mapping.userOf(validProof.name()));
     } catch (NyalaException e) {
       LOG.info("a login from {} was refused: {}", address, e.getMessage());
       logins.recordRefused(address, String.valueOf(e.getMessage()));
@@ -91,28 +91,31 @@ final class StatusHandler extends Handler.Abstract {
 
   private void serve(String user, String path, Response response, Callback callback) {
     if (path.equals("/api/v1/status")) {
-      Map<String, Object> shown = new LinkedHashMap<>(status.get());
+      Map<String, Object> visibleStatus = new LinkedHashMap<>(status.get());
       if (!administrators.contains(user)) {
-        shown.remove(StatusServer.READABLE_DIRECTORIES);
+        visibleStatus.remove(StatusServer.READABLE_DIRECTORIES);
       }
-      sendJson(response, callback, HttpStatus.OK_200, JsonText.of(shown));
+      sendJson(response, callback, HttpStatus.OK_200, JsonText.of(visibleStatus));
     } else if (path.equals(QUERIES_PATH)) {
       List<QueryRecord> queries =
           operations.queries().stream().filter(query -> maySee(user, query)).toList();
-      int room = MAX_LISTED_CHARACTERS / Math.max(1, queries.size());
+      int maxStatementLength = MAX_LISTED_CHARACTERS / Math.max(1, queries.size());
       List<Map<String, Object>> rows = new ArrayList<>();
       for (QueryRecord query : queries) {
         Map<String, Object> row = describe(query);
         row.put(
             "statement",
-            query.statement().substring(0, Math.min(room, query.statement().length())));
+            query
+                .statement()
+                .substring(0, Math.min(maxStatementLength, query.statement().length())));
         rows.add(row);
       }
       sendJson(response, callback, HttpStatus.OK_200, JsonText.of(rows));
     } else if (path.startsWith(QUERIES_PATH + "/")) {
-      String asked = path.substring(QUERIES_PATH.length() + 1);
-      boolean profile = asked.endsWith(PROFILE_SUFFIX);
-      String id = profile ? asked.substring(0, asked.length() - PROFILE_SUFFIX.length()) : asked;
+      String subPath = path.substring(QUERIES_PATH.length() + 1);
+      boolean profile = subPath.endsWith(PROFILE_SUFFIX);
+      String id =
+          profile ? subPath.substring(0, subPath.length() - PROFILE_SUFFIX.length()) : subPath;
       operations.queries().stream()
           .filter(query -> query.queryId().equals(id) && maySee(user, query))
           .findFirst()
@@ -165,10 +168,10 @@ final class StatusHandler extends Handler.Abstract {
   }
 
   private Object hdfsUser(QueryRecord query) {
-    Map<String, Object> now = status.get();
-    return Boolean.TRUE.equals(now.get(StatusServer.HDFS_SEES_USERS))
+    Map<String, Object> currentStatus = status.get();
+    return Boolean.TRUE.equals(currentStatus.get(StatusServer.HDFS_SEES_USERS))
         ? query.user()
-        : now.getOrDefault(StatusServer.HDFS_USER, "");
+        : currentStatus.getOrDefault(StatusServer.HDFS_USER, "");
   }
 
   private static void sendNotFound(Response response, Callback callback) {

@@ -106,7 +106,8 @@ final class ClientPorts implements AutoCloseable {
     acceptors.add(
         new GssapiAcceptor(login, ServicePrincipal.parse(login.principal()), protections));
     tokens.ifPresent(
-        living -> acceptors.add(new DigestAcceptor(new TokenLogins(living), protections)));
+        validTokens ->
+            acceptors.add(new DigestAcceptor(new TokenLogins(validTokens), protections)));
     SaslFrameServer server =
         SaslFrameServer.start(
             serverOptions(configuration.get(CoordinatorKeys.THRIFT_PORT)),
@@ -211,9 +212,9 @@ final class ClientPorts implements AutoCloseable {
    * read them otherwise.
    */
   private void requireTls(Optional<ServerTls> tls, ConfigKey<?> key) {
-    boolean excepted =
+    boolean allowsCleartext =
         configuration.get(CoordinatorKeys.CLEARTEXT_PASSWORDS) && Loopback.isLoopbackHost(host);
-    if (tls.isEmpty() && !excepted) {
+    if (tls.isEmpty() && !allowsCleartext) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           key.name()
@@ -250,10 +251,10 @@ final class ClientPorts implements AutoCloseable {
   static Set<QualityOfProtection> allowedProtections(SiteConfiguration configuration) {
     String names = configuration.get(CoordinatorKeys.PROTECTIONS);
     if (names.isBlank()) {
-      boolean hidden =
+      boolean isSafeFromEavesdropping =
           Loopback.isLoopbackHost(configuration.get(ProcessKeys.BIND_HOST))
               || ServerTls.of(configuration, "thrift").isPresent();
-      return hidden
+      return isSafeFromEavesdropping
           ? EnumSet.allOf(QualityOfProtection.class)
           : EnumSet.of(QualityOfProtection.PRIVACY);
     }

@@ -82,8 +82,8 @@ public final class ConfigMain {
     return new KeySection(section.title(), section.processes(), keys);
   }
 
-  private static int usageError(PrintStream err, String what) {
-    err.println("nyala config: " + what + ": see nyala config --help");
+  private static int usageError(PrintStream err, String problem) {
+    err.println("nyala config: " + problem + ": see nyala config --help");
     return EXIT_INVALID_ARGUMENTS;
   }
 }

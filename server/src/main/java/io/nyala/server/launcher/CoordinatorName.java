@@ -36,9 +36,9 @@ final class CoordinatorName {
    * all machines have, returns the name of the machine, because several machines may share a
    * metastore.
    */
-  private static String uniqueHost(String bound) throws IOException {
-    InetAddress address = InetAddress.getByName(bound);
-    return address.isAnyLocalAddress() || address.isLoopbackAddress() ? localHostName() : bound;
+  private static String uniqueHost(String bindHost) throws IOException {
+    InetAddress address = InetAddress.getByName(bindHost);
+    return address.isAnyLocalAddress() || address.isLoopbackAddress() ? localHostName() : bindHost;
   }
 
   /** Returns the name of the machine, even if the name cannot be resolved. */

@@ -69,12 +69,12 @@ record ServerDiscovery(SiteConfiguration configuration, ServicePrincipal princip
     return configuration.get(key).strip().replaceAll("^/+|/+$", "");
   }
 
-  private Entry entry(String namespace, int port, boolean tls, Map<String, String> ofPort) {
+  private Entry entry(String namespace, int port, boolean tls, Map<String, String> portSettings) {
     String address = principal.host() + ":" + port;
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("hive.server2.thrift.bind.host", principal.host());
     settings.put("hive.server2.instance.uri", address);
-    settings.putAll(ofPort);
+    settings.putAll(portSettings);
     settings.put("hive.server2.authentication", "KERBEROS");
     settings.put(
         "hive.server2.authentication.kerberos.principal",

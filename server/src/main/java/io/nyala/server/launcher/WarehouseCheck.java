@@ -68,7 +68,8 @@ final class WarehouseCheck {
    * calling thread; otherwise it runs in the background.
    *
    * @param user short name of the service's user
-   * @param found receives the exposed directories, each with the users or groups that can read it
+   * @param onResult receives the exposed directories, each with the users or groups that can read
+   *     it
    * @throws NyalaException INVALID_CONFIGURATION if there are exposed directories and {@link #MODE}
    *     is refuse
    */
@@ -76,15 +77,15 @@ final class WarehouseCheck {
       SiteConfiguration configuration,
       CoordinatorStorage storage,
       String user,
-      Consumer<List<String>> found) {
+      Consumer<List<String>> onResult) {
     switch (configuration.get(MODE)) {
-      case "refuse" -> found.accept(run(configuration, storage, user));
+      case "refuse" -> onResult.accept(run(configuration, storage, user));
       case "warn" -> {
         Thread check =
             DaemonThreads.create(
                 () -> {
                   try {
-                    found.accept(run(configuration, storage, user));
+                    onResult.accept(run(configuration, storage, user));
                   } catch (RuntimeException e) {
                     LOG.warn(
                         "Cannot check whether other users can read the files of tables in HDFS", e);
@@ -102,10 +103,11 @@ final class WarehouseCheck {
     DirectoryExposure access =
         new DirectoryExposure(storage.hdfs(), user, parseList(configuration, TRUSTED_GROUPS));
     Set<String> databases = databaseLocations(storage);
-    List<String> openings = new ArrayList<>(access.findExposed(databases));
-    Set<String> covered = parseList(configuration, PUBLIC_DIRECTORIES);
-    covered.addAll(databases);
-    Set<String> tables = storage.catalog().metastore().tablesByLocation().locationsOutside(covered);
+    List<String> exposedDirectories = new ArrayList<>(access.findExposed(databases));
+    Set<String> skippedDirectories = parseList(configuration, PUBLIC_DIRECTORIES);
+    skippedDirectories.addAll(databases);
+    Set<String> tables =
+        storage.catalog().metastore().tablesByLocation().locationsOutside(skippedDirectories);
     if (tables.size() > MAX_TABLES) {
       LOG.warn(
           "{} tables are outside of the directories of databases; only {} of them are checked",
@@ -114,14 +116,15 @@ final class WarehouseCheck {
     }
     tables.stream()
         .limit(MAX_TABLES)
-        .forEach(location -> openings.addAll(exposedDirectoriesOfTable(access, location)));
-    if (!openings.isEmpty() && configuration.get(MODE).equals("refuse")) {
+        .forEach(
+            location -> exposedDirectories.addAll(exposedDirectoriesOfTable(access, location)));
+    if (!exposedDirectories.isEmpty() && configuration.get(MODE).equals("refuse")) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           "Users other than "
               + user
               + " can read files of tables directly in HDFS, without any policy: "
-              + String.join("; ", openings)
+              + String.join("; ", exposedDirectories)
               + ". Restrict the permissions of the directories (hdfs dfs -chmod 700), or set "
               + MODE.name()
               + ", "
@@ -130,13 +133,13 @@ final class WarehouseCheck {
               + PUBLIC_DIRECTORIES.name()
               + ".");
     }
-    openings.forEach(
-        opening ->
+    exposedDirectories.forEach(
+        exposedDirectory ->
             LOG.warn(
                 "Users can bypass policies by reading files in HDFS: {}. Restrict the permissions"
                     + " of the directory",
-                opening));
-    return openings;
+                exposedDirectory));
+    return exposedDirectories;
   }
 
   private static Set<String> parseList(SiteConfiguration configuration, ConfigKey<String> key) {

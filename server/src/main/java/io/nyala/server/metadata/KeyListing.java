@@ -45,9 +45,9 @@ final class KeyListing {
   }
 
   void addPrimaryKey(TableName table, RowBatch rows) {
-    TableName kept = session.temporaryTables().resolve(table);
-    primaryKey(kept)
-        .filter(key -> isVisible(table, kept, key.columns()))
+    TableName catalogName = session.temporaryTables().resolve(table);
+    primaryKey(catalogName)
+        .filter(key -> isVisible(table, catalogName, key.columns()))
         .ifPresent(
             key -> {
               for (int i = 0; i < key.columns().size(); i++) {
@@ -67,19 +67,19 @@ final class KeyListing {
             .map(List::of)
             .orElseGet(() -> parent.map(this::tablesReferencing).orElseGet(List::of));
     for (TableName table : children) {
-      TableName kept = session.temporaryTables().resolve(table);
-      for (Constraint key : constraints(kept)) {
+      TableName catalogName = session.temporaryTables().resolve(table);
+      for (Constraint key : constraints(catalogName)) {
         if (key.kind() != Constraint.Kind.FOREIGN_KEY) {
           continue;
         }
-        TableName named = key.parent().orElseThrow();
+        TableName parentName = key.parent().orElseThrow();
         // only keys of the user's temporary tables can refer to a temporary table
-        TableName keptParent =
-            kept.equals(table) ? named : session.temporaryTables().resolve(named);
-        if (parent.map(named::equals).orElse(true)
-            && isVisible(table, kept, key.columns())
-            && isVisible(named, keptParent, key.parentColumns())) {
-          addForeignKeyRows(table, key, primaryKey(keptParent), rows);
+        TableName parentCatalogName =
+            catalogName.equals(table) ? parentName : session.temporaryTables().resolve(parentName);
+        if (parent.map(parentName::equals).orElse(true)
+            && isVisible(table, catalogName, key.columns())
+            && isVisible(parentName, parentCatalogName, key.parentColumns())) {
+          addForeignKeyRows(table, key, primaryKey(parentCatalogName), rows);
         }
       }
     }
@@ -124,24 +124,24 @@ final class KeyListing {
     }
   }
 
-  private Optional<Constraint> primaryKey(TableName kept) {
-    return constraints(kept).stream()
+  private Optional<Constraint> primaryKey(TableName catalogName) {
+    return constraints(catalogName).stream()
         .filter(constraint -> constraint.kind() == Constraint.Kind.PRIMARY_KEY)
         .findFirst();
   }
 
-  private List<Constraint> constraints(TableName kept) {
-    return catalog.table(kept).isEmpty() ? List.of() : catalog.constraints(kept);
+  private List<Constraint> constraints(TableName catalogName) {
+    return catalog.table(catalogName).isEmpty() ? List.of() : catalog.constraints(catalogName);
   }
 
   /**
    * Returns whether the user may see the given columns of a table.
    *
-   * @param kept the table's name in the catalog, which differs from {@code table} if the user has a
-   *     temporary table of that name
+   * @param catalogName the table's name in the catalog, which differs from {@code table} if the
+   *     user has a temporary table of that name
    */
-  private boolean isVisible(TableName table, TableName kept, List<String> columns) {
-    if (!kept.equals(table)) {
+  private boolean isVisible(TableName table, TableName catalogName, List<String> columns) {
+    if (!catalogName.equals(table)) {
       return true;
     }
     List<ColumnObject> objects =

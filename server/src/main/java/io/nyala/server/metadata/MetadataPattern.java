@@ -51,11 +51,11 @@ public final class MetadataPattern implements Predicate<String> {
               + MAX_ALTERNATIVES
               + " alternatives; ask for the names in several calls.");
     }
-    List<Predicate<String>> readings = new ArrayList<>();
+    List<Predicate<String>> matchers = new ArrayList<>();
     for (String alternative : alternatives) {
-      readings.add(Wildcards.of(alternative.strip(), "%*", "_.", true)::matches);
+      matchers.add(Wildcards.of(alternative.strip(), "%*", "_.", true)::matches);
     }
-    return new MetadataPattern(readings);
+    return new MetadataPattern(matchers);
   }
 
   /** Parses a pattern for columns; case-sensitive. */
@@ -72,10 +72,10 @@ public final class MetadataPattern implements Predicate<String> {
     if (text == null || text.isEmpty()) {
       return new MetadataPattern(List.of(name -> true));
     }
-    List<Predicate<String>> readings = new ArrayList<>();
-    readings.add(Wildcards.of(text, "%*", "_", ignoreCase)::matches);
-    NameExpression.of(toRegularExpression(text), ignoreCase).ifPresent(readings::add);
-    return new MetadataPattern(readings);
+    List<Predicate<String>> matchers = new ArrayList<>();
+    matchers.add(Wildcards.of(text, "%*", "_", ignoreCase)::matches);
+    NameExpression.of(toRegularExpression(text), ignoreCase).ifPresent(matchers::add);
+    return new MetadataPattern(matchers);
   }
 
   private static String toRegularExpression(String text) {
@@ -94,6 +94,6 @@ public final class MetadataPattern implements Predicate<String> {
 
   @Override
   public boolean test(String name) {
-    return matchers.stream().anyMatch(reading -> reading.test(name));
+    return matchers.stream().anyMatch(matcher -> matcher.test(name));
   }
 }

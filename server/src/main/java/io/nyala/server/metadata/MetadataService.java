@@ -123,9 +123,9 @@ public final class MetadataService {
   }
 
   private List<String> visibleDatabases(Session session, @Nullable String pattern) {
-    MetadataPattern matching = MetadataPattern.ofObjects(pattern);
+    MetadataPattern namePattern = MetadataPattern.ofObjects(pattern);
     List<DatabaseObject> candidates =
-        catalog.databases().stream().filter(matching).map(DatabaseObject::new).toList();
+        catalog.databases().stream().filter(namePattern).map(DatabaseObject::new).toList();
     return access.visible(context(session), candidates).stream()
         .map(DatabaseObject::database)
         .toList();
@@ -158,12 +158,12 @@ public final class MetadataService {
 
   private List<CatalogListing.ListedTable> visibleTables(
       Session session, @Nullable String schemaPattern, @Nullable String tablePattern) {
-    MetadataPattern matching = MetadataPattern.ofObjects(tablePattern);
+    MetadataPattern namePattern = MetadataPattern.ofObjects(tablePattern);
     List<CatalogListing.ListedTable> result = new ArrayList<>();
     for (String database : visibleDatabases(session, schemaPattern)) {
       List<CatalogListing.ListedTable> tables =
           catalog.tables(database).stream()
-              .filter(table -> matching.test(table.name().table()))
+              .filter(table -> namePattern.test(table.name().table()))
               .toList();
       List<TableObject> objects =
           tables.stream().map(table -> new TableObject(database, table.name().table())).toList();
@@ -176,7 +176,7 @@ public final class MetadataService {
       for (String temporary : session.temporaryTables().namesIn(database)) {
         TableName name = new TableName(database, temporary);
         result.removeIf(hidden -> hidden.name().equals(name));
-        if (matching.test(temporary)) {
+        if (namePattern.test(temporary)) {
           result.add(new CatalogListing.ListedTable(name, TableKind.MANAGED_TABLE, ""));
         }
       }
@@ -220,12 +220,12 @@ public final class MetadataService {
       @Nullable String tablePattern,
       @Nullable String columnPattern) {
     RowBatch rows = new RowBatch(MetadataLayouts.COLUMNS);
-    MetadataPattern matching = MetadataPattern.ofColumns(columnPattern);
+    MetadataPattern namePattern = MetadataPattern.ofColumns(columnPattern);
     for (CatalogListing.ListedTable table : visibleTables(session, schemaPattern, tablePattern)) {
       catalog
           .table(session.temporaryTables().resolve(table.name()))
           .ifPresent(
-              loaded -> addColumns(session, rows, table.name(), loaded.allColumns(), matching));
+              loaded -> addColumns(session, rows, table.name(), loaded.allColumns(), namePattern));
     }
     return answer(MetadataLayouts.COLUMNS, rows);
   }
@@ -235,7 +235,7 @@ public final class MetadataService {
       RowBatch rows,
       TableName table,
       List<Column> columns,
-      MetadataPattern matching) {
+      MetadataPattern namePattern) {
     List<ColumnObject> objects =
         columns.stream()
             .map(column -> new ColumnObject(table.database(), table.table(), column.name()))
@@ -250,7 +250,7 @@ public final class MetadataService {
         continue;
       }
       position++; // number only the visible columns: a gap would reveal a hidden column
-      if (matching.test(column.name())) {
+      if (namePattern.test(column.name())) {
         rows.add(
             null,
             table.database(),
@@ -281,9 +281,9 @@ public final class MetadataService {
 
   public Answer functions(@Nullable String pattern) {
     RowBatch rows = new RowBatch(MetadataLayouts.FUNCTIONS);
-    MetadataPattern matching = MetadataPattern.ofFunctions(pattern);
+    MetadataPattern namePattern = MetadataPattern.ofFunctions(pattern);
     for (String function : functions) {
-      if (matching.test(function)) {
+      if (namePattern.test(function)) {
         rows.add(null, null, function, "", DatabaseMetaData.functionResultUnknown, "");
       }
     }

@@ -22,15 +22,15 @@ public final class ClientErrors {
    * compilation errors.
    */
   public static NyalaException executionError(String queryId, Throwable failure) {
-    boolean definition =
-        failure instanceof NyalaException known
-            && HiveErrors.isFromDdlTask(String.valueOf(known.getMessage()));
+    boolean isDdlFailure =
+        failure instanceof NyalaException nyalaError
+            && HiveErrors.isFromDdlTask(String.valueOf(nyalaError.getMessage()));
     return withPrefix(
-        definition ? HiveErrors.WHILE_COMPILING : HiveErrors.WHILE_PROCESSING, queryId, failure);
+        isDdlFailure ? HiveErrors.WHILE_COMPILING : HiveErrors.WHILE_PROCESSING, queryId, failure);
   }
 
   private static NyalaException withPrefix(String prefix, String queryId, Throwable failure) {
-    if (!(failure instanceof NyalaException known)) {
+    if (!(failure instanceof NyalaException nyalaError)) {
       LOG.error("query {} failed unexpectedly", queryId, failure);
       return new NyalaException(
           ErrorCode.INTERNAL_ERROR,
@@ -40,22 +40,22 @@ public final class ClientErrors {
               + queryId,
           failure);
     }
-    String message = String.valueOf(known.getMessage());
-    boolean complete =
+    String message = String.valueOf(nyalaError.getMessage());
+    boolean needsNoPrefix =
         HiveErrors.namesPhase(message)
-            || known.code() == ErrorCode.CANCELED
-            || known.code() == ErrorCode.TIMED_OUT;
-    if (complete) {
-      return known;
+            || nyalaError.code() == ErrorCode.CANCELED
+            || nyalaError.code() == ErrorCode.TIMED_OUT;
+    if (needsNoPrefix) {
+      return nyalaError;
     }
     String failed = message.startsWith(HiveErrors.FAILED) ? message : HiveErrors.FAILED + message;
-    return new NyalaException(known.code(), prefix + failed, known);
+    return new NyalaException(nyalaError.code(), prefix + failed, nyalaError);
   }
 
   /** Returns the error for a failure outside of a statement. */
   public static NyalaException callError(Throwable failure) {
-    if (failure instanceof NyalaException known) {
-      return known;
+    if (failure instanceof NyalaException nyalaError) {
+      return nyalaError;
     }
     LOG.error("a call failed unexpectedly", failure);
     return new NyalaException(

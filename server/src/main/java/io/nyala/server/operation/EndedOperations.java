@@ -44,12 +44,12 @@ final class EndedOperations {
   }
 
   /**
-   * @param most number of ended operations that one session may keep
-   * @param mostTogether characters that the ended operations of all sessions may hold
+   * @param maxPerSession number of ended operations that one session may keep
+   * @param maxCharacters characters that the ended operations of all sessions may hold
    */
-  EndedOperations(int most, long mostTogether) {
-    this.maxPerSession = most;
-    this.maxCharacters = mostTogether;
+  EndedOperations(int maxPerSession, long maxCharacters) {
+    this.maxPerSession = maxPerSession;
+    this.maxCharacters = maxCharacters;
   }
 
   /**
@@ -57,27 +57,29 @@ final class EndedOperations {
    * room for it.
    */
   synchronized List<Operation> add(Operation operation) {
-    SessionOperations held =
+    SessionOperations sessionOperations =
         sessions.computeIfAbsent(operation.session(), session -> new SessionOperations());
     long size = operation.heldCharacters();
-    held.operations.put(operation, size);
-    held.characters += size;
+    sessionOperations.operations.put(operation, size);
+    sessionOperations.characters += size;
     characters += size;
-    List<Operation> eldest = new ArrayList<>();
-    while (held.operations.size() > 1
-        && (held.operations.size() > maxPerSession || held.characters > MAX_SESSION_CHARACTERS)) {
-      Operation closed = held.operations.keySet().iterator().next();
+    List<Operation> toClose = new ArrayList<>();
+    while (sessionOperations.operations.size() > 1
+        && (sessionOperations.operations.size() > maxPerSession
+            || sessionOperations.characters > MAX_SESSION_CHARACTERS)) {
+      Operation closed = sessionOperations.operations.keySet().iterator().next();
       remove(closed);
-      eldest.add(closed);
+      toClose.add(closed);
     }
     while (characters > maxCharacters) {
       SessionOperations largest =
           sessions.values().stream()
               .max(
                   Comparator.comparingLong(
-                      other -> other == held ? other.characters - size : other.characters))
+                      other ->
+                          other == sessionOperations ? other.characters - size : other.characters))
               .orElseThrow();
-      if (dropTexts(largest, operation)) {
+      if (dropOldestLog(largest, operation)) {
         continue;
       }
       Optional<Operation> closed = evictionCandidate(largest, operation);
@@ -85,9 +87,9 @@ final class EndedOperations {
         break; // only the newest operation is left, and its client has not seen the answer yet
       }
       remove(closed.get());
-      eldest.add(closed.get());
+      toClose.add(closed.get());
     }
-    return eldest;
+    return toClose;
   }
 
   /**
@@ -95,17 +97,17 @@ final class EndedOperations {
    * freed memory.
    */
   @GuardedBy("this")
-  private boolean dropTexts(SessionOperations held, Operation newest) {
-    for (Map.Entry<Operation, Long> entry : held.operations.entrySet()) {
+  private boolean dropOldestLog(SessionOperations sessionOperations, Operation newest) {
+    for (Map.Entry<Operation, Long> entry : sessionOperations.operations.entrySet()) {
       if (entry.getKey() == newest) {
         continue;
       }
       entry.getKey().dropLogAndProfile();
-      long saved = entry.getValue() - entry.getKey().heldCharacters();
-      if (saved > 0) {
-        entry.setValue(entry.getValue() - saved);
-        held.characters -= saved;
-        characters -= saved;
+      long freedCharacters = entry.getValue() - entry.getKey().heldCharacters();
+      if (freedCharacters > 0) {
+        entry.setValue(entry.getValue() - freedCharacters);
+        sessionOperations.characters -= freedCharacters;
+        characters -= freedCharacters;
         return true;
       }
     }
@@ -116,9 +118,10 @@ final class EndedOperations {
    * Returns the oldest operation whose rows were all fetched, else the oldest one; never the
    * newest.
    */
-  private static Optional<Operation> evictionCandidate(SessionOperations held, Operation newest) {
+  private static Optional<Operation> evictionCandidate(
+      SessionOperations sessionOperations, Operation newest) {
     List<Operation> others =
-        held.operations.keySet().stream().filter(other -> other != newest).toList();
+        sessionOperations.operations.keySet().stream().filter(other -> other != newest).toList();
     return others.stream()
         .filter(Operation::isExhausted)
         .findFirst()
@@ -127,12 +130,12 @@ final class EndedOperations {
 
   /** Removes an operation that was closed; does nothing if it is not tracked. */
   synchronized void remove(Operation operation) {
-    SessionOperations held = sessions.get(operation.session());
-    Long size = held == null ? null : held.operations.remove(operation);
-    if (held != null && size != null) {
-      held.characters -= size;
+    SessionOperations sessionOperations = sessions.get(operation.session());
+    Long size = sessionOperations == null ? null : sessionOperations.operations.remove(operation);
+    if (sessionOperations != null && size != null) {
+      sessionOperations.characters -= size;
       characters -= size;
-      if (held.operations.isEmpty()) {
+      if (sessionOperations.operations.isEmpty()) {
         sessions.remove(operation.session());
       }
     }

@@ -104,11 +104,11 @@ public final class ResultSpool implements ResultConsumer {
       long limitBytes,
       CancellationToken cancellation,
       Runnable onRowsReady,
-      ResultMemory room,
+      ResultMemory resultMemory,
       String name) {
-    this.memory = room.memory().child(name);
-    this.disk = room.createDiskStorage();
-    this.slowClientTimeoutNanos = room.slowClientTimeout().toNanos();
+    this.memory = resultMemory.memory().child(name);
+    this.disk = resultMemory.createDiskStorage();
+    this.slowClientTimeoutNanos = resultMemory.slowClientTimeout().toNanos();
     this.schema = schema;
     this.limitBytes = limitBytes;
     this.cancellation = cancellation;
@@ -145,15 +145,15 @@ public final class ResultSpool implements ResultConsumer {
   @GuardedBy("lock")
   private SpooledBatch storeWhenSpaceIsFree(VectorBatch batch, long size)
       throws InterruptedException {
-    boolean told = false;
-    long begin = System.nanoTime();
+    boolean rowsReadyReported = false;
+    long startNanos = System.nanoTime();
     while (true) {
       cancellation.check();
       if (closed) {
         throw new NyalaException(ErrorCode.CANCELED, "The operation was closed");
       }
-      boolean first = entries.isEmpty();
-      if ((first || bytesInMemory + size <= limitBytes)
+      boolean isEmpty = entries.isEmpty();
+      if ((isEmpty || bytesInMemory + size <= limitBytes)
           && !memory.isNearLimit()
           && memory.tryReserve(size)) {
         return storeInMemory(batch, size);
@@ -161,26 +161,26 @@ public final class ResultSpool implements ResultConsumer {
       if (dropAcknowledgedBatches()) {
         continue;
       }
-      if (!told && !first) {
-        told = true;
+      if (!rowsReadyReported && !isEmpty) {
+        rowsReadyReported = true;
         onRowsReady.run();
       }
       long now = System.nanoTime();
-      long waited = Math.min(now - begin, now - lastFetchNanos);
+      long waited = Math.min(now - startNanos, now - lastFetchNanos);
       clientIsSlow |= waited >= slowClientTimeoutNanos;
-      RowsOnDisk.BatchLocation place =
-          disk != null && (first || clientIsSlow) ? disk.write(batch) : null;
-      if (place != null) {
-        return new SpooledBatch(producedRows, batch.size(), null, 0, place);
+      RowsOnDisk.BatchLocation diskLocation =
+          disk != null && (isEmpty || clientIsSlow) ? disk.write(batch) : null;
+      if (diskLocation != null) {
+        return new SpooledBatch(producedRows, batch.size(), null, 0, diskLocation);
       }
-      if (first) {
+      if (isEmpty) {
         memory.reserve(size); // throws if the memory cannot be reserved
         return storeInMemory(batch, size);
       }
       // If the client is slow and the batch could not be written to disk, only a fetch can make
       // room. The value 0 waits without a timeout.
-      long rest = clientIsSlow ? 0 : (slowClientTimeoutNanos - waited) / 1_000_000 + 1;
-      lock.wait(disk == null ? 0 : rest);
+      long waitMillis = clientIsSlow ? 0 : (slowClientTimeoutNanos - waited) / 1_000_000 + 1;
+      lock.wait(disk == null ? 0 : waitMillis);
     }
   }
 
@@ -343,16 +343,16 @@ public final class ResultSpool implements ResultConsumer {
         continue;
       }
       VectorBatch batch = readBatch(entry);
-      int wanted = (int) Math.min(from + rowsLeft, entry.rows());
+      int endRow = (int) Math.min(from + rowsLeft, entry.rows());
       EncodedSize size = new EncodedSize(schema, batch);
       int to = from;
-      while (to < wanted && bytesLeft > 0) {
+      while (to < endRow && bytesLeft > 0) {
         bytesLeft -= size.ofRow(to);
         to++;
       }
       slices.add(new ResultPage.Slice(batch, from, to));
       rowsLeft -= to - from;
-      if (to < wanted) {
+      if (to < endRow) {
         break;
       }
     }

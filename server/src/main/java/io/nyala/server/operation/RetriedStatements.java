@@ -31,13 +31,15 @@ final class RetriedStatements {
         .merge(
             operation.session(),
             next,
-            (known, unused) -> known.requestDigest().equals(next.requestDigest()) ? known : next)
+            (previous, unused) ->
+                previous.requestDigest().equals(next.requestDigest()) ? previous : next)
         .operation();
   }
 
   /** Stops tracking an operation that is closed or whose handle the client has used. */
   void remove(Operation operation) {
     lastRequests.computeIfPresent(
-        operation.session(), (session, known) -> known.operation() == operation ? null : known);
+        operation.session(),
+        (session, previous) -> previous.operation() == operation ? null : previous);
   }
 }

@@ -71,10 +71,10 @@ final class RowsOnDisk implements AutoCloseable {
     if (writingStopped || usedBytes >= limitBytes) {
       return null;
     }
-    SpoolFile part = writableFile();
-    long position = part.file.length();
+    SpoolFile spoolFile = writableFile();
+    long position = spoolFile.file.length();
     try {
-      part.file.append(batch);
+      spoolFile.file.append(batch);
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.STORAGE_ERROR) {
         LOG.warn(
@@ -87,29 +87,30 @@ final class RowsOnDisk implements AutoCloseable {
       }
       throw e;
     }
-    part.liveBatches++;
-    BatchLocation place =
-        new BatchLocation(part, part.writtenBatches++, position, part.file.length() - position);
-    usedBytes += place.length;
-    return place;
+    spoolFile.liveBatches++;
+    BatchLocation location =
+        new BatchLocation(
+            spoolFile, spoolFile.writtenBatches++, position, spoolFile.file.length() - position);
+    usedBytes += location.length;
+    return location;
   }
 
   private SpoolFile writableFile() {
-    SpoolFile present = currentFile;
-    if (present == null || present.file.length() >= TARGET_FILE_BYTES) {
+    SpoolFile spoolFile = currentFile;
+    if (spoolFile == null || spoolFile.file.length() >= TARGET_FILE_BYTES) {
       SpillArea files = area;
       if (files == null) {
         files = space.area();
         area = files;
       }
-      present = new SpoolFile(files.create(statistics, new CancellationToken()));
-      currentFile = present;
+      spoolFile = new SpoolFile(files.create(statistics, new CancellationToken()));
+      currentFile = spoolFile;
     }
-    return present;
+    return spoolFile;
   }
 
-  VectorBatch read(BatchLocation place) {
-    SpillFile.Block block = place.spoolFile.file.readBlocking(place.block, place.position);
+  VectorBatch read(BatchLocation location) {
+    SpillFile.Block block = location.spoolFile.file.readBlocking(location.block, location.position);
     if (block == null) {
       throw new IllegalStateException("A spill file of a result ends before the requested batch");
     }
@@ -117,11 +118,11 @@ final class RowsOnDisk implements AutoCloseable {
   }
 
   /** Drops a batch, and deletes its file if that was the last batch in it. */
-  void drop(BatchLocation place) {
-    usedBytes -= place.length;
-    if (--place.spoolFile.liveBatches == 0) {
-      place.spoolFile.file.close();
-      currentFile = place.spoolFile == currentFile ? null : currentFile;
+  void drop(BatchLocation location) {
+    usedBytes -= location.length;
+    if (--location.spoolFile.liveBatches == 0) {
+      location.spoolFile.file.close();
+      currentFile = location.spoolFile == currentFile ? null : currentFile;
     }
   }
 

@@ -39,9 +39,14 @@ public final class Session implements StatementSession {
   private volatile Instant lastUsedAt;
   private volatile boolean closed;
 
-  Session(HandleId id, UserIdentity identity, long connectionId, SessionMemory room, Clock clock) {
-    this.settings = new SessionSettings(room);
-    this.definitions = new SessionDefinitions(room);
+  Session(
+      HandleId id,
+      UserIdentity identity,
+      long connectionId,
+      SessionMemory sessionMemory,
+      Clock clock) {
+    this.settings = new SessionSettings(sessionMemory);
+    this.definitions = new SessionDefinitions(sessionMemory);
     this.id = requireNonNull(id);
     this.identity = new AtomicReference<>(requireNonNull(identity));
     this.connectionId = connectionId;

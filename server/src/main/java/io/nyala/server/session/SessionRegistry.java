@@ -52,17 +52,17 @@ public final class SessionRegistry {
     Session session =
         new Session(HandleId.random(randomness), identity, connectionId, sessionMemory, clock);
     synchronized (lock) {
-      long own =
+      long userSessionCount =
           sessions.values().stream()
               .filter(other -> other.identity().user().equals(identity.user()))
               .count();
-      if (own >= limits.perUser()) {
+      if (userSessionCount >= limits.perUser()) {
         throw new NyalaException(
             ErrorCode.QUEUE_FULL,
             "User "
                 + identity.user()
                 + " has "
-                + own
+                + userSessionCount
                 + " open sessions, the limit is "
                 + limits.perUser()
                 + " ("

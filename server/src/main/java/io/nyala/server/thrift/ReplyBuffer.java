@@ -18,11 +18,11 @@ final class ReplyBuffer extends TTransport {
   /** Makes room for {@code count} more bytes. */
   private void ensureCapacity(int count) {
     if (bytes.length - length < count) {
-      long wanted = Math.max((long) length + count, 2L * bytes.length);
-      if (wanted > Integer.MAX_VALUE - 64) {
-        wanted = Math.addExact(length, count);
+      long newCapacity = Math.max((long) length + count, 2L * bytes.length);
+      if (newCapacity > Integer.MAX_VALUE - 64) {
+        newCapacity = Math.addExact(length, count);
       }
-      bytes = Arrays.copyOf(bytes, Math.toIntExact(wanted));
+      bytes = Arrays.copyOf(bytes, Math.toIntExact(newCapacity));
     }
   }
 

@@ -21,16 +21,16 @@ final class Statuses {
    * status contains no stack frames.
    */
   static TStatus error(Throwable failure) {
-    NyalaException known = ClientErrors.callError(failure);
-    String message = String.valueOf(known.getMessage());
+    NyalaException clientError = ClientErrors.callError(failure);
+    String message = String.valueOf(clientError.getMessage());
     TStatus status =
         new TStatus(
-            known.code() == ErrorCode.INVALID_HANDLE
+            clientError.code() == ErrorCode.INVALID_HANDLE
                 ? TStatusCode.INVALID_HANDLE_STATUS
                 : TStatusCode.ERROR_STATUS);
     status.setErrorMessage(message);
-    status.setSqlState(known.code().sqlState());
-    status.setErrorCode(known.code().vendorCode());
+    status.setSqlState(clientError.code().sqlState());
+    status.setErrorCode(clientError.code().vendorCode());
     status.setInfoMessages(
         List.of("*org.apache.hive.service.cli.HiveSQLException:" + message + ":0:-1"));
     return status;

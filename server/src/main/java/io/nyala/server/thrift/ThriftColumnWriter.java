@@ -79,15 +79,15 @@ final class ThriftColumnWriter {
   }
 
   void write() {
-    ColumnField wire = ColumnField.of(type);
+    ColumnField wireField = ColumnField.of(type);
     reply.putByte(TType.STRUCT);
-    reply.putShort(wire.fieldId);
+    reply.putShort(wireField.fieldId);
     reply.putByte(TType.LIST);
     reply.putShort(VALUES_FIELD);
-    reply.putByte(wire.valueType);
+    reply.putByte(wireField.valueType);
     reply.putInt(page.rows());
     for (Slice slice : page.slices()) {
-      writeValues(wire, slice);
+      writeValues(wireField, slice);
     }
     reply.putByte(TType.STRING);
     reply.putShort(NULLS_FIELD);
@@ -100,7 +100,7 @@ final class ThriftColumnWriter {
     int rows = page.rows();
     byte[] bits = new byte[(rows + 7) / 8];
     int row = 0;
-    int last = 0;
+    int usedBytes = 0;
     for (Slice slice : page.slices()) {
       Vector vector = vector(slice);
       if (!vector.mayHaveNulls()) {
@@ -110,12 +110,12 @@ final class ThriftColumnWriter {
       for (int i = slice.from(); i < slice.to(); i++, row++) {
         if (vector.isNull(i)) {
           bits[row >> 3] |= (byte) (1 << (row & 7));
-          last = (row >> 3) + 1;
+          usedBytes = (row >> 3) + 1;
         }
       }
     }
-    reply.putInt(last);
-    reply.putBytes(bits, 0, last);
+    reply.putInt(usedBytes);
+    reply.putBytes(bits, 0, usedBytes);
   }
 
   private Vector vector(Slice slice) {
@@ -123,7 +123,7 @@ final class ThriftColumnWriter {
     return vector instanceof LazyVector lazy ? lazy.load() : vector;
   }
 
-  private void writeValues(ColumnField wire, Slice slice) {
+  private void writeValues(ColumnField wireField, Slice slice) {
     Vector vector = vector(slice);
     FlatVector flat;
     int @Nullable [] ids;
@@ -140,7 +140,7 @@ final class ThriftColumnWriter {
       throw new IllegalStateException("Loading a lazy vector returned another lazy vector");
     }
     if (flat instanceof LongVector longs) {
-      writeLongs(wire, longs, ids, slice);
+      writeLongs(wireField, longs, ids, slice);
     } else if (flat instanceof DoubleVector doubles) {
       writeDoubles(doubles, ids, slice);
     } else if (flat instanceof BytesVector bytes) {
@@ -158,14 +158,15 @@ final class ThriftColumnWriter {
     return ids == null ? row : ids[row];
   }
 
-  private void writeLongs(ColumnField wire, LongVector vector, int @Nullable [] ids, Slice slice) {
+  private void writeLongs(
+      ColumnField wireField, LongVector vector, int @Nullable [] ids, Slice slice) {
     long[] values = vector.values();
     boolean[] nulls = vector.nulls();
     for (int row = slice.from(); row < slice.to(); row++) {
       int i = position(ids, row);
       boolean isNull = nulls != null && nulls[i];
       long value = isNull ? 0 : values[i];
-      switch (wire) {
+      switch (wireField) {
         case BOOL -> reply.putByte(isNull ? 1 : (int) value);
         case BYTE -> reply.putByte((int) value);
         case I16 -> reply.putShort((int) value);

@@ -96,10 +96,10 @@ public final class ThriftEndpoint implements MessageHandler {
 
   private ClientCalls newClientCalls(
       long connectionId, Proof.Authority authority, Supplier<UserIdentity> caller) {
-    Optional<DelegationTokens> issued =
+    Optional<DelegationTokens> availableTokens =
         authority == Proof.Authority.KERBEROS ? tokens : Optional.empty();
     return new ClientCalls(
-        connectionId, caller, sessions, operations, metadata, identities, issued, logins);
+        connectionId, caller, sessions, operations, metadata, identities, availableTokens, logins);
   }
 
   private static Proof.Authority authority(Peer peer) {
@@ -118,7 +118,9 @@ public final class ThriftEndpoint implements MessageHandler {
   }
 
   private static @Nullable ByteBuffer process(
-      TCLIService.Processor<ClientCalls> processor, ByteBuffer message, Consumer<TMessage> begun)
+      TCLIService.Processor<ClientCalls> processor,
+      ByteBuffer message,
+      Consumer<TMessage> onCallBegin)
       throws TException {
     int length = message.remaining();
     TConfiguration limits =
@@ -129,7 +131,7 @@ public final class ThriftEndpoint implements MessageHandler {
         new TMemoryInputTransport(
             limits, message.array(), message.arrayOffset() + message.position(), length);
     ReplyBuffer out = new ReplyBuffer();
-    TBinaryProtocol request = new RequestCheckingProtocol(in, length, begun);
+    TBinaryProtocol request = new RequestCheckingProtocol(in, length, onCallBegin);
     TBinaryProtocol reply = new TBinaryProtocol(out);
     do {
       processor.process(request, reply);

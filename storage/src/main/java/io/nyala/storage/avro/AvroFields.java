@@ -45,9 +45,9 @@ final class AvroFields {
   }
 
   private List<FileField> fields(Schema record) {
-    List<FileField> known = records.putIfAbsent(record, List.of());
-    if (known != null) {
-      return known;
+    List<FileField> cachedFields = records.putIfAbsent(record, List.of());
+    if (cachedFields != null) {
+      return cachedFields;
     }
     List<FileField> fields = new ArrayList<>();
     for (Schema.Field field : record.getFields()) {

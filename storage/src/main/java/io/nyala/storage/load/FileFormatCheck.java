@@ -111,12 +111,12 @@ final class FileFormatCheck {
         "Wrong file format. Please check the file's format. "
             + path
             + " is "
-            + name(actual)
+            + displayName(actual)
             + ", the table needs "
-            + name(expected));
+            + displayName(expected));
   }
 
-  private static String name(@org.jspecify.annotations.Nullable MagicFormat format) {
+  private static String displayName(@org.jspecify.annotations.Nullable MagicFormat format) {
     return format == null ? "text or unknown" : format.name();
   }
 }

@@ -101,21 +101,21 @@ public final class SourceFiles {
 
   private SourceListing list(List<String> paths, PendingCommits pending) {
     List<SourceFile> files = new ArrayList<>();
-    boolean nested = false;
-    boolean owned = true;
+    boolean hasSubdirectories = false;
+    boolean ownedByUser = true;
     for (String path : paths) {
       for (FileStatus status : listVisible(new Path(path))) {
         if (status.isDirectory()) {
-          nested = true;
+          hasSubdirectories = true;
         } else if (!pending.isHidden(status)) {
           files.add(
               new SourceFile(
                   status.getPath().toString(), status.getPath().getName(), status.getLen()));
-          owned &= hdfs.user().isEmpty() || status.getOwner().equals(hdfs.user());
+          ownedByUser &= hdfs.user().isEmpty() || status.getOwner().equals(hdfs.user());
         }
       }
     }
-    return new SourceListing(files, nested, owned);
+    return new SourceListing(files, hasSubdirectories, ownedByUser);
   }
 
   /** Returns the file itself, or the visible entries of a directory. */

@@ -21,7 +21,7 @@ import org.apache.orc.TypeDescription;
 
 /** Reads the keys of deleted rows from the files of a transactional table. */
 public final class DeleteFiles {
-  private static final int KEY_PARTS = 5;
+  private static final int EVENT_COLUMNS = 5;
 
   private DeleteFiles() {}
 
@@ -30,14 +30,14 @@ public final class DeleteFiles {
    *
    * @param visibleWrites the serialized list of the writes whose deletes are visible; empty if all
    *     are visible
-   * @param check throws an exception if the query was cancelled
+   * @param cancellationCheck throws an exception if the query was cancelled
    */
   public static void read(
       FileSystem fileSystem,
       Configuration hadoop,
       FileReference file,
       String visibleWrites,
-      Runnable check,
+      Runnable cancellationCheck,
       DeletedRows.Builder into)
       throws IOException {
     Path path = new Path(file.path());
@@ -53,11 +53,11 @@ public final class DeleteFiles {
             ErrorCode.CORRUPT_FILE, "File " + path + " does not list deleted rows: " + schema);
       }
       boolean[] keys = new boolean[schema.getMaximumId() + 1];
-      Arrays.fill(keys, 0, KEY_PARTS + 1, true);
+      Arrays.fill(keys, 0, EVENT_COLUMNS + 1, true);
       VectorizedRowBatch batch = schema.createRowBatch();
       try (RecordReader rows = reader.rows(reader.options().schema(schema).include(keys))) {
         while (rows.nextBatch(batch)) {
-          check.run();
+          cancellationCheck.run();
           add(batch, visible, into);
         }
       }

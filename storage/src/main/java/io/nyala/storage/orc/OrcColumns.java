@@ -70,11 +70,11 @@ final class OrcColumns {
           yield convertUnion(type, union, nulls, size);
         }
         ColumnVector[] fields = ((StructColumnVector) column).fields;
-        List<Vector> taken = new ArrayList<>(fields.length);
+        List<Vector> fieldVectors = new ArrayList<>(fields.length);
         for (int i = 0; i < fields.length; i++) {
-          taken.add(convertChild(type, parts, i, fields[i], size));
+          fieldVectors.add(convertChild(type, parts, i, fields[i], size));
         }
-        yield new StructVector(size, nulls, taken);
+        yield new StructVector(size, nulls, fieldVectors);
       }
     };
   }

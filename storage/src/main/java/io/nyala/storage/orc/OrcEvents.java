@@ -59,23 +59,23 @@ public final class OrcEvents implements OrcFile.WriterCallback {
    * @return the vectors that the caller fills with the table's columns; none for deleted rows
    */
   ColumnVector[] add(
-      RowColumn[] input, int[] numbers, int from, int size, VectorizedRowBatch batch) {
+      RowColumn[] input, int[] rowNumbers, int from, int size, VectorizedRowBatch batch) {
     boolean deletes = keyColumn >= 0;
     int firstPart = OrcLayout.WRITE_ID.ordinal();
-    repeat(batch, OrcLayout.OPERATION.ordinal(), deletes ? DELETE : INSERT);
-    repeat(batch, OrcLayout.VERSION.ordinal(), writeId);
+    fillColumn(batch, OrcLayout.OPERATION.ordinal(), deletes ? DELETE : INSERT);
+    fillColumn(batch, OrcLayout.VERSION.ordinal(), writeId);
     if (deletes) {
       for (int part = 0; part < KEY_PARTS; part++) {
         RowColumn column = input[keyColumn + part];
         long[] values = ((LongVector) column.values()).values();
         long[] out = ((LongColumnVector) batch.cols[firstPart + part]).vector;
         for (int i = 0; i < size; i++) {
-          out[i] = values[column.position(numbers[from + i])];
+          out[i] = values[column.position(rowNumbers[from + i])];
         }
       }
     } else {
-      repeat(batch, firstPart, writeId);
-      repeat(batch, OrcLayout.BUCKET.ordinal(), bucketId);
+      fillColumn(batch, firstPart, writeId);
+      fillColumn(batch, OrcLayout.BUCKET.ordinal(), bucketId);
       long[] out = ((LongColumnVector) batch.cols[OrcLayout.ROW_ID.ordinal()]).vector;
       for (int i = 0; i < size; i++) {
         out[i] = rows + i;
@@ -97,7 +97,7 @@ public final class OrcEvents implements OrcFile.WriterCallback {
     return new ColumnVector[0];
   }
 
-  private static void repeat(VectorizedRowBatch batch, int column, long value) {
+  private static void fillColumn(VectorizedRowBatch batch, int column, long value) {
     ((LongColumnVector) batch.cols[column]).fill(value);
   }
 
@@ -118,12 +118,12 @@ public final class OrcEvents implements OrcFile.WriterCallback {
   @Override
   public void preFooterWrite(OrcFile.WriterContext context) {
     preStripeWrite(context);
-    put(context, "hive.acid.key.index", keyIndex.toString());
-    put(context, "hive.acid.stats", keyColumn < 0 ? rows + ",0,0" : "0,0," + rows);
-    put(context, "hive.acid.version", "2");
+    addMetadata(context, "hive.acid.key.index", keyIndex.toString());
+    addMetadata(context, "hive.acid.stats", keyColumn < 0 ? rows + ",0,0" : "0,0," + rows);
+    addMetadata(context, "hive.acid.version", "2");
   }
 
-  private static void put(OrcFile.WriterContext context, String key, String value) {
+  private static void addMetadata(OrcFile.WriterContext context, String key, String value) {
     context
         .getWriter()
         .addUserMetadata(key, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));

@@ -29,9 +29,9 @@ public final class OrcRowCounts {
   public long rows(HdfsAccess hdfs, DataFile file) {
     FileReference version = file.reference();
     synchronized (this) {
-      Long known = counts.get(version);
-      if (known != null) {
-        return known;
+      Long cachedCount = counts.get(version);
+      if (cachedCount != null) {
+        return cachedCount;
       }
     }
     Path path = new Path(file.path());

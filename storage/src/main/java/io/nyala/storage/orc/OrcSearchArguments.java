@@ -51,11 +51,11 @@ final class OrcSearchArguments {
   /**
    * Returns the search argument, or null if no condition can be translated.
    *
-   * @param longest returns the greatest length of a literal that may be compared with the strings
-   *     of a column; -1 if no literal may be
+   * @param maxLiteralLength returns the greatest length of a literal that may be compared with the
+   *     strings of a column; -1 if no literal may be
    */
-  static @Nullable SearchArgument of(ScanSpec scan, ToIntFunction<ScanColumn> longest) {
-    List<Consumer<SearchArgument.Builder>> parts = translateConjuncts(scan, longest);
+  static @Nullable SearchArgument of(ScanSpec scan, ToIntFunction<ScanColumn> maxLiteralLength) {
+    List<Consumer<SearchArgument.Builder>> parts = translateConjuncts(scan, maxLiteralLength);
     if (parts.isEmpty()) {
       return null;
     }
@@ -69,16 +69,16 @@ final class OrcSearchArguments {
    * Returns a search argument for the rows that the scan's search argument does not select. The
    * scan must have a search argument.
    */
-  static SearchArgument negationOf(ScanSpec scan, ToIntFunction<ScanColumn> longest) {
+  static SearchArgument negationOf(ScanSpec scan, ToIntFunction<ScanColumn> maxLiteralLength) {
     SearchArgument.Builder builder = SearchArgumentFactory.newBuilder();
     builder.startNot().startAnd();
-    translateConjuncts(scan, longest).forEach(part -> part.accept(builder));
+    translateConjuncts(scan, maxLiteralLength).forEach(part -> part.accept(builder));
     return builder.end().end().build();
   }
 
   private static List<Consumer<SearchArgument.Builder>> translateConjuncts(
-      ScanSpec scan, ToIntFunction<ScanColumn> longest) {
-    OrcSearchArguments arguments = new OrcSearchArguments(scan.output(), longest);
+      ScanSpec scan, ToIntFunction<ScanColumn> maxLiteralLength) {
+    OrcSearchArguments arguments = new OrcSearchArguments(scan.output(), maxLiteralLength);
     List<Consumer<SearchArgument.Builder>> parts = new ArrayList<>();
     for (Expression conjunct : scan.pushed()) {
       Consumer<SearchArgument.Builder> part = arguments.translate(conjunct);
@@ -171,7 +171,7 @@ final class OrcSearchArguments {
   }
 
   private @Nullable Consumer<SearchArgument.Builder> nullTest(Expression argument) {
-    ScanColumn column = column(argument);
+    ScanColumn column = storedColumn(argument);
     PredicateLeaf.Type type = column == null ? null : leafType(column.type());
     if (column == null || type == null) {
       return null;
@@ -180,14 +180,14 @@ final class OrcSearchArguments {
   }
 
   private @Nullable Consumer<SearchArgument.Builder> membership(List<Expression> arguments) {
-    ScanColumn column = column(arguments.get(0));
+    ScanColumn column = storedColumn(arguments.get(0));
     PredicateLeaf.Type type = column == null ? null : leafType(column.type());
     if (column == null || type == null) {
       return null;
     }
     List<Object> values = new ArrayList<>();
     for (Expression argument : arguments.subList(1, arguments.size())) {
-      Object value = argument instanceof Literal literal ? value(column, literal) : null;
+      Object value = argument instanceof Literal literal ? toLeafValue(column, literal) : null;
       if (value == null) {
         return null;
       }
@@ -210,10 +210,10 @@ final class OrcSearchArguments {
     Expression left = call.arguments().get(0);
     Expression right = call.arguments().get(1);
     if (left instanceof ColumnReference && right instanceof Literal literal) {
-      return leaf(call.name(), left, literal);
+      return comparisonLeaf(call.name(), left, literal);
     }
     if (left instanceof Literal literal && right instanceof ColumnReference) {
-      return leaf(mirrored(call.name()), right, literal);
+      return comparisonLeaf(mirrored(call.name()), right, literal);
     }
     return null;
   }
@@ -228,11 +228,11 @@ final class OrcSearchArguments {
     };
   }
 
-  private @Nullable Consumer<SearchArgument.Builder> leaf(
+  private @Nullable Consumer<SearchArgument.Builder> comparisonLeaf(
       String operator, Expression reference, Literal literal) {
-    ScanColumn column = column(reference);
+    ScanColumn column = storedColumn(reference);
     PredicateLeaf.Type type = column == null ? null : leafType(column.type());
-    Object value = column == null ? null : value(column, literal);
+    Object value = column == null ? null : toLeafValue(column, literal);
     if (column == null || type == null || value == null) {
       return null;
     }
@@ -252,7 +252,7 @@ final class OrcSearchArguments {
     };
   }
 
-  private @Nullable ScanColumn column(Expression expression) {
+  private @Nullable ScanColumn storedColumn(Expression expression) {
     if (!(expression instanceof ColumnReference reference)) {
       return null;
     }
@@ -271,14 +271,14 @@ final class OrcSearchArguments {
     };
   }
 
-  private @Nullable Object value(ScanColumn column, Literal literal) {
-    Object value = value(column.type(), literal);
+  private @Nullable Object toLeafValue(ScanColumn column, Literal literal) {
+    Object value = toLeafValue(column.type(), literal);
     return value instanceof String text && text.length() > maxLiteralLength.applyAsInt(column)
         ? null
         : value;
   }
 
-  private static @Nullable Object value(DataType columnType, Literal literal) {
+  private static @Nullable Object toLeafValue(DataType columnType, Literal literal) {
     Object value = literal.value();
     if (value == null) {
       return null;

@@ -30,12 +30,12 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
   /**
    * Chooses the parts for a file.
    *
-   * @param rowId position of ROW__ID in the scan's output; -1 if it is not there
+   * @param rowIdPosition position of ROW__ID in the scan's output; -1 if it is not there
    */
   static RequiredKeys of(
-      ReaderImpl file, String path, RowVersions versions, DeletedRows deletes, int rowId) {
+      ReaderImpl file, String path, RowVersions versions, DeletedRows deletes, int rowIdPosition) {
     if (!OrcLayout.hasKeys(file.getSchema())) {
-      return forKeylessFile(versions, deletes, rowId);
+      return forKeylessFile(versions, deletes, rowIdPosition);
     }
     Statistics statistics = new Statistics(file);
     if (statistics.maximum(OrcLayout.OPERATION) > 0) {
@@ -47,31 +47,33 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
               + path
               + " has updated rows as Hive 2 stored them. Run a major compaction in Hive first");
     }
-    return forKeyedFile(statistics, versions, deletes, rowId);
+    return forKeyedFile(statistics, versions, deletes, rowIdPosition);
   }
 
   /** Chooses the parts for a file whose rows are identified by their numbers. */
-  private static RequiredKeys forKeylessFile(RowVersions versions, DeletedRows deletes, int rowId) {
-    if (rowId < 0 && !deletes.hasRows(versions.writeId(), versions.bucket())) {
+  private static RequiredKeys forKeylessFile(
+      RowVersions versions, DeletedRows deletes, int rowIdPosition) {
+    if (rowIdPosition < 0 && !deletes.hasRows(versions.writeId(), versions.bucket())) {
       return NONE;
     }
     RowKeys keys =
         new RowKeys(-1, versions.writeId(), -1, versions.bucket(), 0, versions.firstRow(), -1);
     return new RequiredKeys(
-        List.of(OrcLayout.ROW_NUMBER), new VisibleRows(keys, deletes, null, rowId));
+        List.of(OrcLayout.ROW_NUMBER), new VisibleRows(keys, deletes, null, rowIdPosition));
   }
 
   private static RequiredKeys forKeyedFile(
-      Statistics statistics, RowVersions versions, DeletedRows deletes, int rowId) {
+      Statistics statistics, RowVersions versions, DeletedRows deletes, int rowIdPosition) {
     List<ScanColumn> columns = new ArrayList<>();
     long writeId = statistics.constantValue(OrcLayout.WRITE_ID);
     long bucket = statistics.constantValue(OrcLayout.BUCKET);
-    boolean together = writeId >= 0 && bucket >= 0;
-    boolean compared = together ? deletes.hasRows(writeId, (int) bucket) : !deletes.isEmpty();
+    boolean hasConstantGroup = writeId >= 0 && bucket >= 0;
+    boolean mayHaveDeletes =
+        hasConstantGroup ? deletes.hasRows(writeId, (int) bucket) : !deletes.isEmpty();
     int writeIdColumn = -1;
     int bucketColumn = -1;
     int rowColumn = -1;
-    if (compared || rowId >= 0) {
+    if (mayHaveDeletes || rowIdPosition >= 0) {
       writeIdColumn = writeId >= 0 ? -1 : add(columns, OrcLayout.WRITE_ID);
       bucketColumn = bucket >= 0 ? -1 : add(columns, OrcLayout.BUCKET);
       rowColumn = add(columns, OrcLayout.ROW_ID);
@@ -91,7 +93,7 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
             writeIdColumn, writeId, bucketColumn, (int) bucket, rowColumn, 0, versionColumn);
     return new RequiredKeys(
         List.copyOf(columns),
-        new VisibleRows(keys, compared ? deletes : DeletedRows.NONE, visible, rowId));
+        new VisibleRows(keys, mayHaveDeletes ? deletes : DeletedRows.NONE, visible, rowIdPosition));
   }
 
   private static int add(List<ScanColumn> columns, ScanColumn column) {

@@ -34,11 +34,13 @@ final class SelectiveCompression implements CompressionCodec {
     return new PhysicalFsWriter(file, options, new WriterEncryptionVariant[0]) {
       @Override
       public StreamOptions getStreamOptions() {
-        StreamOptions all = super.getStreamOptions();
-        return all.getCodec() == null
-            ? all
-            : new StreamOptions(all)
-                .withCodec(new SelectiveCompression(all.getCodec()), all.getCodecOptions());
+        StreamOptions streamOptions = super.getStreamOptions();
+        return streamOptions.getCodec() == null
+            ? streamOptions
+            : new StreamOptions(streamOptions)
+                .withCodec(
+                    new SelectiveCompression(streamOptions.getCodec()),
+                    streamOptions.getCodecOptions());
       }
     };
   }
@@ -47,9 +49,9 @@ final class SelectiveCompression implements CompressionCodec {
   public boolean compress(ByteBuffer input, ByteBuffer output, ByteBuffer overflow, Options options)
       throws IOException {
     int size = input.remaining();
-    int before = output.position() + position(overflow);
+    int startPosition = output.position() + position(overflow);
     return codec.compress(input, output, overflow, options)
-        && (long) (output.position() + position(overflow) - before) * MIN_SAVING_DIVISOR
+        && (long) (output.position() + position(overflow) - startPosition) * MIN_SAVING_DIVISOR
             <= (long) size * (MIN_SAVING_DIVISOR - 1);
   }
 

@@ -30,55 +30,58 @@ final class StoredColumns {
   /**
    * Finds the file's column for a column of the table.
    *
-   * @param wanted the table's column, which the file must have
+   * @param tableType the table's column, which the file must have
    * @param type the SQL type of the same column
    * @return null if orc-core has to read the column
    */
-  @Nullable StoredColumn find(TypeDescription wanted, DataType type) {
-    return find(wanted, type, false);
+  @Nullable StoredColumn find(TypeDescription tableType, DataType type) {
+    return find(tableType, type, false);
   }
 
-  private @Nullable StoredColumn find(TypeDescription wanted, DataType type, boolean repeated) {
-    TypeDescription stored = evolution.getFileType(wanted);
-    if (!hasSameValues(wanted, stored)) {
+  private @Nullable StoredColumn find(TypeDescription tableType, DataType type, boolean repeated) {
+    TypeDescription fileType = evolution.getFileType(tableType);
+    if (!hasSameValues(tableType, fileType)) {
       return null;
     }
-    List<TypeDescription> below = wanted.getChildren();
+    List<TypeDescription> childTypes = tableType.getChildren();
     List<@Nullable StoredColumn> children = new ArrayList<>();
-    boolean elements =
-        repeated || stored.getCategory() == Category.LIST || stored.getCategory() == Category.MAP;
-    for (int i = 0; below != null && i < below.size(); i++) {
+    boolean childrenAreRepeated =
+        repeated
+            || fileType.getCategory() == Category.LIST
+            || fileType.getCategory() == Category.MAP;
+    for (int i = 0; childTypes != null && i < childTypes.size(); i++) {
       StoredColumn child = null;
-      if (evolution.getFileType(below.get(i)) != null) {
+      if (evolution.getFileType(childTypes.get(i)) != null) {
         DataType childType =
             type instanceof UnionType union ? union.members().get(i) : type.children().get(i);
-        child = find(below.get(i), childType, elements);
+        child = find(childTypes.get(i), childType, childrenAreRepeated);
         if (child == null) {
           return null;
         }
       }
       children.add(child);
     }
-    return new StoredColumn(type, stored, repeated ? valueCount(stored) : -1, children);
+    return new StoredColumn(type, fileType, repeated ? valueCount(fileType) : -1, children);
   }
 
-  private long valueCount(TypeDescription stored) {
-    return stored.getId() < statistics.size()
-        ? statistics.get(stored.getId()).getNumberOfValues()
+  private long valueCount(TypeDescription fileType) {
+    return fileType.getId() < statistics.size()
+        ? statistics.get(fileType.getId()).getNumberOfValues()
         : 0;
   }
 
   /** Returns whether both types have the same values, ignoring their child types. */
-  private static boolean hasSameValues(TypeDescription wanted, TypeDescription stored) {
-    Category category = stored.getCategory();
-    if (category != wanted.getCategory()) {
+  private static boolean hasSameValues(TypeDescription tableType, TypeDescription fileType) {
+    Category category = fileType.getCategory();
+    if (category != tableType.getCategory()) {
       return integerRank(category) > 0
-          && integerRank(category) <= integerRank(wanted.getCategory());
+          && integerRank(category) <= integerRank(tableType.getCategory());
     }
     return switch (category) {
-      case VARCHAR, CHAR -> wanted.getMaxLength() == stored.getMaxLength();
+      case VARCHAR, CHAR -> tableType.getMaxLength() == fileType.getMaxLength();
       case DECIMAL ->
-          wanted.getPrecision() == stored.getPrecision() && wanted.getScale() == stored.getScale();
+          tableType.getPrecision() == fileType.getPrecision()
+              && tableType.getScale() == fileType.getScale();
       default -> true;
     };
   }

@@ -119,11 +119,11 @@ final class StreamOrcReader implements FileReader {
     } else {
       searchArgument = null;
     }
-    boolean plain = file.getCompressionKind() == CompressionKind.NONE;
-    int chunkSize = plain ? UNCOMPRESSED_CHUNK_BYTES : file.getCompressionSize();
+    boolean isUncompressed = file.getCompressionKind() == CompressionKind.NONE;
+    int chunkSize = isUncompressed ? UNCOMPRESSED_CHUNK_BYTES : file.getCompressionSize();
     this.format =
         new StreamFormat(
-            plain ? null : ChunkDecompressor.of(file.getCompressionKind(), chunkSize),
+            isUncompressed ? null : ChunkDecompressor.of(file.getCompressionKind(), chunkSize),
             chunkSize,
             rowsPerGroup,
             !file.writerUsedProlepticGregorian(),
@@ -179,18 +179,19 @@ final class StreamOrcReader implements FileReader {
      * a cached page.
      */
     int advance() {
-      int most = batchRows;
+      int maxRows = batchRows;
       boolean[] chosen = selectedGroups;
       if (chosen == null) {
         return (int)
             Math.min(
-                alignsToCachedPages ? Math.min(most, PackedColumn.rowsLeftInPage(row)) : most,
+                alignsToCachedPages ? Math.min(maxRows, PackedColumn.rowsLeftInPage(row)) : maxRows,
                 rows - row);
       }
       while (row < rows && !chosen[(int) (row / rowsPerGroup)]) {
         row = (row / rowsPerGroup + 1) * rowsPerGroup;
       }
-      int limit = alignsToCachedPages ? Math.min(most, PackedColumn.rowsLeftInPage(row)) : most;
+      int limit =
+          alignsToCachedPages ? Math.min(maxRows, PackedColumn.rowsLeftInPage(row)) : maxRows;
       long end = row;
       while (end < rows && end - row < limit && chosen[(int) (end / rowsPerGroup)]) {
         end = (end / rowsPerGroup + 1) * rowsPerGroup;
@@ -215,9 +216,9 @@ final class StreamOrcReader implements FileReader {
             return batch;
           }
         }
-        StripeSections rest = sections;
-        if (rest != null && rest.hasNext()) {
-          stripe = readNextSection(rest);
+        StripeSections pendingSections = sections;
+        if (pendingSections != null && pendingSections.hasNext()) {
+          stripe = readNextSection(pendingSections);
         } else if (nextStripe == stripes.size()) {
           return null;
         } else {
@@ -252,8 +253,8 @@ final class StreamOrcReader implements FileReader {
                   column.type().physical(),
                   () -> decode(column, row, () -> source.read(row, count)),
                   source.isSelective()
-                      ? (rows, wanted) ->
-                          decode(column, row, () -> source.read(row, count, rows, wanted))
+                      ? (rows, selectedCount) ->
+                          decode(column, row, () -> source.read(row, count, rows, selectedCount))
                       : null);
     }
     if (libraryColumns != null) {
@@ -285,26 +286,26 @@ final class StreamOrcReader implements FileReader {
   private void openStripe(StripeInformation information) throws IOException {
     stripe = null;
     sections = null;
-    StripeFilter first = stripeFilter;
-    StripeFilter.Coverage share =
-        first == null ? StripeFilter.Coverage.ALL : first.coverageOf(information);
-    if (share == StripeFilter.Coverage.NONE) {
+    StripeFilter filter = stripeFilter;
+    StripeFilter.Coverage coverage =
+        filter == null ? StripeFilter.Coverage.ALL : filter.coverageOf(information);
+    if (coverage == StripeFilter.Coverage.NONE) {
       groupsSkipped += StripeReader.rowGroupCount(information, rowsPerGroup);
       return;
     }
     RecordReaderImpl.SargApplier applier =
-        share == StripeFilter.Coverage.ALL ? null : searchArgument;
-    @Nullable ColumnRows[] kept = cachedColumns(information);
+        coverage == StripeFilter.Coverage.ALL ? null : searchArgument;
+    @Nullable ColumnRows[] cached = cachedColumns(information);
     List<StoredColumn> missing = new ArrayList<>();
-    for (int i = 0; i < kept.length; i++) {
+    for (int i = 0; i < cached.length; i++) {
       StoredColumn column = storedColumns.get(i);
-      if (column != null && kept[i] == null) {
+      if (column != null && cached[i] == null) {
         missing.add(column);
       }
     }
     // If all columns are cached, filtering their rows is cheaper than reading the row index.
     if (missing.isEmpty() && (applier == null || libraryColumns == null)) {
-      stripe = newStripeCursor(information, null, kept, 0, 0);
+      stripe = newStripeCursor(information, null, cached, 0, 0);
       return;
     }
     StripeReader reader = new StripeReader(data, information, missing, format);
@@ -329,9 +330,9 @@ final class StreamOrcReader implements FileReader {
     }
     if (countSelectedGroups(groups, information) > 0) {
       if (missing.isEmpty()) {
-        stripe = newStripeCursor(information, groups, kept, 0, 0);
+        stripe = newStripeCursor(information, groups, cached, 0, 0);
       } else {
-        sections = createSections(reader, information, groups, index, missing, kept);
+        sections = createSections(reader, information, groups, index, missing, cached);
       }
     }
     bytesRead += reader.bytesRead();
@@ -358,17 +359,17 @@ final class StreamOrcReader implements FileReader {
       StripeReader reader,
       StripeInformation information,
       boolean @Nullable [] groups,
-      StripeReader.@Nullable Index known,
+      StripeReader.@Nullable Index loadedIndex,
       List<StoredColumn> missing,
-      @Nullable ColumnRows[] kept)
+      @Nullable ColumnRows[] cached)
       throws IOException {
-    StripeReader.Index index = known;
+    StripeReader.Index index = loadedIndex;
     long budget = FileReader.sectionBytes(memory);
-    boolean large =
+    boolean exceedsBudget =
         rowsPerGroup > 0
             && information.getDataLength() > budget
             && reader.streamBytes(groups, index) > budget;
-    if (large && index == null) {
+    if (exceedsBudget && index == null) {
       boolean[] none = new boolean[argumentColumns.length];
       index = reader.readIndex(columnsNeedingIndex(missing, none), none);
     }
@@ -378,16 +379,16 @@ final class StreamOrcReader implements FileReader {
         index,
         groups,
         StripeReader.rowGroupCount(information, rowsPerGroup),
-        large ? budget : Long.MAX_VALUE,
-        kept);
+        exceedsBudget ? budget : Long.MAX_VALUE,
+        cached);
   }
 
   /**
    * Returns the columns of the file whose row index is needed, to read the column or to check the
    * search argument.
    */
-  private static boolean[] columnsNeedingIndex(List<StoredColumn> read, boolean[] asked) {
-    boolean[] indexed = asked.clone();
+  private static boolean[] columnsNeedingIndex(List<StoredColumn> read, boolean[] argumentColumns) {
+    boolean[] indexed = argumentColumns.clone();
     read.stream().flatMap(StoredColumn::subtreeTypes).forEach(part -> indexed[part.getId()] = true);
     return indexed;
   }
@@ -418,11 +419,11 @@ final class StreamOrcReader implements FileReader {
       long bytes,
       long decoded) {
     long rows = information.getNumberOfRows();
-    long wide = decoded;
+    long decodedBytes = decoded;
     for (ColumnRows column : columnRows) {
-      wide += column instanceof ColumnRows.Cached kept ? kept.column().bytes() : 0;
+      decodedBytes += column instanceof ColumnRows.Cached cached ? cached.column().bytes() : 0;
     }
-    int batchRows = memory.batchRows(batchSize, wide, rows);
+    int batchRows = memory.batchRows(batchSize, decodedBytes, rows);
     return new StripeCursor(
         rowsBefore(information),
         rows,

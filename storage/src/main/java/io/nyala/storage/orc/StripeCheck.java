@@ -58,23 +58,27 @@ final class StripeCheck {
   }
 
   private static boolean isWithin(StripeInformation stripe, long end) {
-    long room = end - stripe.getOffset();
+    long remainingBytes = end - stripe.getOffset();
     if (stripe.getOffset() < 0) {
       return false;
     }
     for (long length :
         new long[] {stripe.getIndexLength(), stripe.getDataLength(), stripe.getFooterLength()}) {
-      if (length < 0 || length > room) {
+      if (length < 0 || length > remainingBytes) {
         return false;
       }
-      room -= length;
+      remainingBytes -= length;
     }
-    return room >= 0;
+    return remainingBytes >= 0;
   }
 
-  private static NyalaException damagedFileError(String path, String claim) {
+  private static NyalaException damagedFileError(String path, String footerStatement) {
     return new NyalaException(
         ErrorCode.CORRUPT_FILE,
-        "File " + path + " is damaged. Its footer says that " + claim + ". Replace the file.");
+        "File "
+            + path
+            + " is damaged. Its footer says that "
+            + footerStatement
+            + ". Replace the file.");
   }
 }

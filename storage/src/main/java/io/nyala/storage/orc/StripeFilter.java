@@ -85,19 +85,22 @@ final class StripeFilter {
     if (!trusted.areMergedStatisticsTrusted()) {
       return Coverage.SOME;
     }
-    List<List<OrcProto.ColumnStatistics>> all = statistics;
-    if (all == null) {
-      all = readStatistics();
-      statistics = all;
+    List<List<OrcProto.ColumnStatistics>> statisticsByStripe = statistics;
+    if (statisticsByStripe == null) {
+      statisticsByStripe = readStatistics();
+      statistics = statisticsByStripe;
     }
     int number = (int) stripe.getStripeId();
-    if (number >= all.size() || all.get(number).size() < encodings.size()) {
+    if (number >= statisticsByStripe.size()
+        || statisticsByStripe.get(number).size() < encodings.size()) {
       return Coverage.SOME; // some writers leave out the statistics of stripes
     }
-    if (!mayMatch(boundCondition, stripe, all.get(number))) {
+    if (!mayMatch(boundCondition, stripe, statisticsByStripe.get(number))) {
       return Coverage.NONE;
     }
-    return mayMatch(negatedCondition, stripe, all.get(number)) ? Coverage.SOME : Coverage.ALL;
+    return mayMatch(negatedCondition, stripe, statisticsByStripe.get(number))
+        ? Coverage.SOME
+        : Coverage.ALL;
   }
 
   /**
@@ -131,9 +134,9 @@ final class StripeFilter {
                 .build();
       }
     }
-    boolean[] chosen =
+    boolean[] selectedGroups =
         condition.applier.pickRowGroups(
             stripe, index, new OrcProto.Stream.Kind[columns.size()], encodings, null, false);
-    return chosen == null || chosen[0];
+    return selectedGroups == null || selectedGroups[0];
   }
 }

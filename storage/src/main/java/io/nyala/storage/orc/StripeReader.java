@@ -71,17 +71,17 @@ final class StripeReader {
   private record StreamLocation(OrcProto.Stream stream, long offset) {}
 
   private List<StreamLocation> streamLocations() {
-    List<StreamLocation> places = new ArrayList<>(footer.getStreamsCount());
+    List<StreamLocation> locations = new ArrayList<>(footer.getStreamsCount());
     long offset = stripe.getOffset();
     long end = offset + stripe.getIndexLength() + stripe.getDataLength();
     for (OrcProto.Stream stream : footer.getStreamsList()) {
-      places.add(new StreamLocation(stream, offset));
+      locations.add(new StreamLocation(stream, offset));
       offset += stream.getLength();
       if (stream.getLength() < 0 || offset > end) {
         throw new CorruptStreamException("the streams are longer than their stripe");
       }
     }
-    return places;
+    return locations;
   }
 
   /** The row indexes and Bloom filters of columns, by column number in the file. */
@@ -92,28 +92,29 @@ final class StripeReader {
   /**
    * Reads indexes.
    *
-   * @param rowsOf columns whose row index is read
-   * @param bloomsOf columns whose Bloom filters are read too
+   * @param needsRowIndex columns whose row index is read
+   * @param needsBloomFilter columns whose Bloom filters are read too
    */
-  Index readIndex(boolean[] rowsOf, boolean[] bloomsOf) throws IOException {
+  Index readIndex(boolean[] needsRowIndex, boolean[] needsBloomFilter) throws IOException {
     Index index =
         new Index(
-            new OrcProto.RowIndex[rowsOf.length],
-            new Kind[rowsOf.length],
-            new OrcProto.BloomFilterIndex[rowsOf.length]);
+            new OrcProto.RowIndex[needsRowIndex.length],
+            new Kind[needsRowIndex.length],
+            new OrcProto.BloomFilterIndex[needsRowIndex.length]);
     BufferChunkList ranges = new BufferChunkList();
     List<StreamLocation> wanted = new ArrayList<>();
     List<BufferChunk> chunks = new ArrayList<>();
-    for (StreamLocation place : streamLocations()) {
-      int column = place.stream().getColumn();
-      boolean take =
-          column < rowsOf.length
-              && place.stream().getLength() > 0
-              && (place.stream().getKind() == Kind.ROW_INDEX && rowsOf[column]
-                  || place.stream().getKind() == Kind.BLOOM_FILTER_UTF8 && bloomsOf[column]);
-      if (take) {
-        wanted.add(place);
-        chunks.add(addChunk(ranges, place.offset(), place.stream().getLength()));
+    for (StreamLocation location : streamLocations()) {
+      int column = location.stream().getColumn();
+      boolean isNeeded =
+          column < needsRowIndex.length
+              && location.stream().getLength() > 0
+              && (location.stream().getKind() == Kind.ROW_INDEX && needsRowIndex[column]
+                  || location.stream().getKind() == Kind.BLOOM_FILTER_UTF8
+                      && needsBloomFilter[column]);
+      if (isNeeded) {
+        wanted.add(location);
+        chunks.add(addChunk(ranges, location.offset(), location.stream().getLength()));
       }
     }
     read(ranges, chunks);
@@ -179,8 +180,8 @@ final class StripeReader {
           .flatMap(StoredColumn::subtreeTypes)
           .forEach(part -> types.put(part.getId(), part));
       types.keySet().forEach(id -> byColumn.put(id, new EnumMap<>(Kind.class)));
-      for (StreamLocation place : streamLocations()) {
-        OrcProto.Stream stream = place.stream();
+      for (StreamLocation location : streamLocations()) {
+        OrcProto.Stream stream = location.stream();
         Map<Kind, RawStream> streams = byColumn.get(stream.getColumn());
         if (streams == null || stream.getLength() == 0 || !isData(stream.getKind())) {
           continue;
@@ -188,10 +189,12 @@ final class StripeReader {
         RawStream raw = new RawStream(stream.getLength());
         streams.put(stream.getKind(), raw);
         for (long[] range :
-            neededRanges(place, groups, index, types.get(stream.getColumn()), streams)) {
+            neededRanges(location, groups, index, types.get(stream.getColumn()), streams)) {
           wanted.add(
               new StreamRange(
-                  raw, range[0], addChunk(ranges, place.offset() + range[0], range[1] - range[0])));
+                  raw,
+                  range[0],
+                  addChunk(ranges, location.offset() + range[0], range[1] - range[0])));
         }
       }
     }
@@ -277,26 +280,26 @@ final class StripeReader {
    * without overlap.
    */
   private List<long[]> neededRanges(
-      StreamLocation place,
+      StreamLocation location,
       boolean @Nullable [] groups,
       @Nullable Index index,
       TypeDescription type,
       Map<Kind, RawStream> streams) {
-    long length = place.stream().getLength();
+    long length = location.stream().getLength();
     List<long[]> whole = List.of(new long[] {0, length});
     OrcProto.RowIndex rows = index == null ? null : index.rows()[type.getId()];
     OrcProto.ColumnEncoding encoding = footer.getColumns(type.getId());
     if (groups == null
         || rows == null
-        || RecordReaderUtils.isDictionary(place.stream().getKind(), encoding)) {
+        || RecordReaderUtils.isDictionary(location.stream().getKind(), encoding)) {
       return whole;
     }
     boolean compressed = format.decompressor() != null;
-    int at =
+    int positionIndex =
         RecordReaderUtils.getIndexPosition(
             encoding.getKind(),
             type.getCategory(),
-            place.stream().getKind(),
+            location.stream().getKind(),
             compressed,
             streams.containsKey(Kind.PRESENT));
     List<long[]> ranges = new ArrayList<>();
@@ -305,13 +308,13 @@ final class StripeReader {
         continue;
       }
       boolean last = group == groups.length - 1;
-      long start = position(rows, group, at);
-      long next = last ? length : position(rows, group + 1, at);
+      long start = streamOffset(rows, group, positionIndex);
+      long next = last ? length : streamOffset(rows, group + 1, positionIndex);
       long end =
           Math.min(
               RecordReaderUtils.estimateRgEndOffset(
                   compressed, format.chunkSize(), last, next, length),
-              compressed ? endOfSecondChunk(rows, group + 1, at, next, length) : length);
+              compressed ? endOfSecondChunk(rows, group + 1, positionIndex, next, length) : length);
       if (start < 0 || start > length || end < start || end > length) {
         throw new CorruptStreamException("a row index points outside its stream");
       }
@@ -331,24 +334,25 @@ final class StripeReader {
    * chunks are not known, but row groups that begin in later chunks give an upper bound.
    */
   private static long endOfSecondChunk(
-      OrcProto.RowIndex rows, int group, int at, long offset, long length) {
+      OrcProto.RowIndex rows, int group, int positionIndex, long offset, long length) {
     long end = offset;
-    int passed = 0;
-    for (int next = group; next < rows.getEntryCount() && passed < 2; next++) {
-      long begin = position(rows, next, at);
-      passed += begin > end ? 1 : 0;
+    int chunksPassed = 0;
+    for (int next = group; next < rows.getEntryCount() && chunksPassed < 2; next++) {
+      long begin = streamOffset(rows, next, positionIndex);
+      chunksPassed += begin > end ? 1 : 0;
       end = Math.max(end, begin);
     }
-    return passed == 2 ? end : length;
+    return chunksPassed == 2 ? end : length;
   }
 
-  private static long position(OrcProto.RowIndex rows, int group, int at) {
+  private static long streamOffset(OrcProto.RowIndex rows, int group, int positionIndex) {
     if (group == 0) {
       return 0; // some writers leave out the positions of the first row group (ORC-569)
     }
-    if (group >= rows.getEntryCount() || at >= rows.getEntry(group).getPositionsCount()) {
+    if (group >= rows.getEntryCount()
+        || positionIndex >= rows.getEntry(group).getPositionsCount()) {
       throw new CorruptStreamException("a row index has too few positions");
     }
-    return rows.getEntry(group).getPositions(at);
+    return rows.getEntry(group).getPositions(positionIndex);
   }
 }

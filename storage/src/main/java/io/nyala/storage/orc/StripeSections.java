@@ -26,10 +26,10 @@ final class StripeSections {
   /**
    * Creates the sections.
    *
-   * @param index the row index of the projected columns; required if {@code chosen} is not null or
-   *     there is a budget
-   * @param chosen selected row groups; null for all
-   * @param groups number of row groups in the stripe
+   * @param index the row index of the projected columns; required if {@code selectedGroups} is not
+   *     null or there is a budget
+   * @param selectedGroups selected row groups; null for all
+   * @param groupCount number of row groups in the stripe
    * @param budget largest heap size of a section in bytes, which a single row group may exceed;
    *     Long.MAX_VALUE to read everything at once
    * @param cachedColumns columns of the scan that are cached and need not be read
@@ -38,8 +38,8 @@ final class StripeSections {
       StripeReader reader,
       StripeInformation information,
       StripeReader.@Nullable Index index,
-      boolean @Nullable [] chosen,
-      int groups,
+      boolean @Nullable [] selectedGroups,
+      int groupCount,
       long budget,
       @Nullable ColumnRows[] cachedColumns)
       throws IOException {
@@ -48,36 +48,37 @@ final class StripeSections {
     this.information = information;
     this.cachedColumns = cachedColumns;
     if (budget == Long.MAX_VALUE) {
-      sections.add(chosen);
+      sections.add(selectedGroups);
       return;
     }
-    List<Integer> numbers = new ArrayList<>();
-    for (int group = 0; group < groups; group++) {
-      if (chosen == null || chosen[group]) {
-        numbers.add(group);
+    List<Integer> groupNumbers = new ArrayList<>();
+    for (int group = 0; group < groupCount; group++) {
+      if (selectedGroups == null || selectedGroups[group]) {
+        groupNumbers.add(group);
       }
     }
-    divide(numbers, groups, reader.streamBytes(chosen, index), budget);
+    divide(groupNumbers, groupCount, reader.streamBytes(selectedGroups, index), budget);
   }
 
-  private void divide(List<Integer> numbers, int groups, long bytes, long budget)
+  private void divide(List<Integer> groupNumbers, int groupCount, long bytes, long budget)
       throws IOException {
-    if (bytes > budget && numbers.size() > 1) {
-      List<Integer> first = numbers.subList(0, numbers.size() / 2);
-      List<Integer> second = numbers.subList(numbers.size() / 2, numbers.size());
-      long ofFirst = reader.streamBytes(selectOnly(first, groups), index);
-      if (ofFirst < MAX_HALF_SIZE_RATIO * bytes) {
-        divide(first, groups, ofFirst, budget);
-        divide(second, groups, reader.streamBytes(selectOnly(second, groups), index), budget);
+    if (bytes > budget && groupNumbers.size() > 1) {
+      List<Integer> first = groupNumbers.subList(0, groupNumbers.size() / 2);
+      List<Integer> second = groupNumbers.subList(groupNumbers.size() / 2, groupNumbers.size());
+      long firstHalfBytes = reader.streamBytes(selectOnly(first, groupCount), index);
+      if (firstHalfBytes < MAX_HALF_SIZE_RATIO * bytes) {
+        divide(first, groupCount, firstHalfBytes, budget);
+        divide(
+            second, groupCount, reader.streamBytes(selectOnly(second, groupCount), index), budget);
         return;
       }
     }
-    sections.add(selectOnly(numbers, groups));
+    sections.add(selectOnly(groupNumbers, groupCount));
   }
 
-  private static boolean[] selectOnly(List<Integer> numbers, int groups) {
-    boolean[] section = new boolean[groups];
-    numbers.forEach(number -> section[number] = true);
+  private static boolean[] selectOnly(List<Integer> groupNumbers, int groupCount) {
+    boolean[] section = new boolean[groupCount];
+    groupNumbers.forEach(number -> section[number] = true);
     return section;
   }
 
@@ -106,9 +107,9 @@ final class StripeSections {
     return cachedColumns;
   }
 
-  static boolean isWhole(boolean @Nullable [] groups) {
-    for (int i = 0; groups != null && i < groups.length; i++) {
-      if (!groups[i]) {
+  static boolean isWhole(boolean @Nullable [] groupCount) {
+    for (int i = 0; groupCount != null && i < groupCount.length; i++) {
+      if (!groupCount[i]) {
         return false;
       }
     }

@@ -117,10 +117,10 @@ final class TrustedStatistics {
     int groups = Math.toIntExact((rowsInStripe + rowsPerGroup - 1) / rowsPerGroup);
     OrcProto.RowIndex.Builder comparable = OrcProto.RowIndex.newBuilder();
     for (int group = 0; group < groups; group++) {
-      boolean isThere = index != null && group < index.getEntryCount();
+      boolean hasEntry = index != null && group < index.getEntryCount();
       long rows = Math.min(rowsPerGroup, rowsInStripe - (long) group * rowsPerGroup);
       comparable.addEntry(
-          isThere
+          hasEntry
               ? entry(index.getEntry(group).getStatistics(), rows)
               : OrcProto.RowIndexEntry.getDefaultInstance());
     }

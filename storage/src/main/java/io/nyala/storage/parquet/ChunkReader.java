@@ -87,7 +87,7 @@ final class ChunkReader {
   }
 
   /** Reads the dictionary and the pages that contain at least one of the selected rows. */
-  void readSome(OffsetIndex index, RowRanges wanted, long rows) throws IOException {
+  void readSome(OffsetIndex index, RowRanges selectedRows, long rows) throws IOException {
     long start = chunk.getStartingPos();
     if (start < index.getOffset(0)) {
       PageStream in = new PageStream(file, fileLength, start, index.getOffset(0));
@@ -98,7 +98,7 @@ final class ChunkReader {
     while (page < index.getPageCount()) {
       int first = page;
       while (page < index.getPageCount()
-          && wanted.isOverlapping(
+          && selectedRows.isOverlapping(
               index.getFirstRowIndex(page), index.getLastRowIndex(page, rows))) {
         page++;
       }
@@ -110,12 +110,12 @@ final class ChunkReader {
     }
   }
 
-  /** Reads adjacent pages, from {@code first} (inclusive) to {@code behind} (exclusive). */
-  private void readAdjacentPages(OffsetIndex index, int first, int behind) throws IOException {
-    int last = behind - 1;
+  /** Reads adjacent pages, from {@code first} (inclusive) to {@code endPage} (exclusive). */
+  private void readAdjacentPages(OffsetIndex index, int first, int endPage) throws IOException {
+    int last = endPage - 1;
     long end = index.getOffset(last) + index.getCompressedPageSize(last);
     PageStream in = new PageStream(file, fileLength, index.getOffset(first), end);
-    for (int page = first; page < behind; page++) {
+    for (int page = first; page < endPage; page++) {
       readPage(in, index.getFirstRowIndex(page));
     }
     bytesRead += in.bytesRead();
@@ -191,11 +191,11 @@ final class ChunkReader {
       case DATA_PAGE -> {
         DataPageHeader data = header.getData_page_header();
         int values = checkedValueCount(data.getNum_values());
-        boolean packed =
+        boolean usesBitPackedLevels =
             shape.maxDefinition() > 0 && data.getDefinition_level_encoding() == Encoding.BIT_PACKED
                 || shape.maxRepetition() > 0
                     && data.getRepetition_level_encoding() == Encoding.BIT_PACKED;
-        if (packed) {
+        if (usesBitPackedLevels) {
           throw new NyalaException(
               ErrorCode.NOT_SUPPORTED,
               "Column "

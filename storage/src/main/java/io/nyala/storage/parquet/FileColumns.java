@@ -112,16 +112,17 @@ final class FileColumns {
   static List<FileField> fields(GroupType group, int depth) {
     return depth > FileField.MAX_DEPTH
         ? List.of()
-        : group.getFields().stream().map(field -> field(field, depth)).toList();
+        : group.getFields().stream().map(field -> describeField(field, depth)).toList();
   }
 
-  private static FileField field(Type field, int depth) {
+  private static FileField describeField(Type field, int depth) {
     return field.isRepetition(Repetition.REPEATED)
-        ? new FileField(field.getName(), id(field), Shape.LIST, List.of(value(field, depth)))
-        : value(field, depth);
+        ? new FileField(
+            field.getName(), id(field), Shape.LIST, List.of(describeValue(field, depth)))
+        : describeValue(field, depth);
   }
 
-  private static FileField value(Type field, int depth) {
+  private static FileField describeValue(Type field, int depth) {
     if (field.isPrimitive()) {
       return new FileField(field.getName(), id(field), Shape.VALUE, List.of());
     }
@@ -135,7 +136,7 @@ final class FileColumns {
     boolean list = group.getLogicalTypeAnnotation() instanceof ListLogicalTypeAnnotation;
     List<FileField> children =
         repeated.isPrimitive() || (list && LeafColumns.isElement(group, repeated))
-            ? List.of(value(repeated, depth + 1))
+            ? List.of(describeValue(repeated, depth + 1))
             : fields(repeated.asGroupType(), depth + 1);
     return new FileField(field.getName(), id(field), list ? Shape.LIST : Shape.MAP, children);
   }

@@ -56,9 +56,9 @@ record FileTimes(ZoneId zone, Int96 int96, boolean hybridDates, boolean hybridTi
   }
 
   static FileTimes of(FileMetaData file) {
-    Map<String, String> notes = file.getKeyValueMetaData();
+    Map<String, String> metadata = file.getKeyValueMetaData();
     try {
-      Optional<SparkTimeMetadata> spark = SparkTimeMetadata.of(notes::get);
+      Optional<SparkTimeMetadata> spark = SparkTimeMetadata.of(metadata::get);
       if (spark.isPresent()) {
         return new FileTimes(
             spark.get().zone(),
@@ -70,13 +70,13 @@ record FileTimes(ZoneId zone, Int96 int96, boolean hybridDates, boolean hybridTi
       if (creator == null || !creator.startsWith("parquet-mr")) {
         return new FileTimes(ZoneOffset.UTC, Int96.INSTANT, false, false);
       }
-      String zone = notes.get(WRITER_ZONE);
+      String zone = metadata.get(WRITER_ZONE);
       return new FileTimes(
           zone == null ? ZoneOffset.UTC : ZoneId.of(zone).normalized(),
-          Boolean.parseBoolean(notes.get(WRITER_LEGACY_ZONES))
+          Boolean.parseBoolean(metadata.get(WRITER_LEGACY_ZONES))
               ? Int96.LEGACY_LOCAL
               : Int96.JULIAN_DAY,
-          !Boolean.parseBoolean(notes.get(WRITER_PROLEPTIC)),
+          !Boolean.parseBoolean(metadata.get(WRITER_PROLEPTIC)),
           false);
     } catch (DateTimeException e) {
       throw new CorruptPageException(

@@ -19,25 +19,25 @@ final class Float16Values {
     for (int i = 0; i < values.length; i++) {
       if (!vector.isNull(i)) {
         int start = vector.starts()[i];
-        values[i] = value(data[start] & 0xff | data[start + 1] << Byte.SIZE);
+        values[i] = toDouble(data[start] & 0xff | data[start + 1] << Byte.SIZE);
       }
     }
     return new DoubleVector(vector.size(), vector.nulls(), values);
   }
 
-  private static double value(int bits) {
+  private static double toDouble(int bits) {
     int exponent = bits >> FRACTION_BITS & EXPONENT_MASK;
     int fraction = bits & FRACTION_MASK;
-    double size;
+    double magnitude;
     if (exponent == EXPONENT_MASK) {
-      size = fraction == 0 ? Double.POSITIVE_INFINITY : Double.NaN;
+      magnitude = fraction == 0 ? Double.POSITIVE_INFINITY : Double.NaN;
     } else if (exponent == 0) {
-      size = Math.scalb((double) fraction, 1 - EXPONENT_BIAS - FRACTION_BITS);
+      magnitude = Math.scalb((double) fraction, 1 - EXPONENT_BIAS - FRACTION_BITS);
     } else {
-      size =
+      magnitude =
           Math.scalb(
               (double) (fraction | 1 << FRACTION_BITS), exponent - EXPONENT_BIAS - FRACTION_BITS);
     }
-    return bits < 0 ? -size : size;
+    return bits < 0 ? -magnitude : magnitude;
   }
 }

@@ -95,9 +95,13 @@ final class FooterCheck {
     return "column " + chunk.getPath().toDotString() + " of row group " + group;
   }
 
-  private NyalaException damagedFileError(String claim) {
+  private NyalaException damagedFileError(String footerStatement) {
     return new NyalaException(
         ErrorCode.CORRUPT_FILE,
-        "File " + input + " is damaged. Its footer says that " + claim + ". Replace the file.");
+        "File "
+            + input
+            + " is damaged. Its footer says that "
+            + footerStatement
+            + ". Replace the file.");
   }
 }

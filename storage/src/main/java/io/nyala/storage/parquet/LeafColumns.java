@@ -51,10 +51,11 @@ final class LeafColumns {
    */
   private record SchemaPosition(
       List<String> path, int repetition, int definition, int slotDefinitionLevel) {
-    SchemaPosition child(String name, int more) {
-      List<String> longer = new ArrayList<>(path);
-      longer.add(name);
-      return new SchemaPosition(longer, repetition, definition + more, slotDefinitionLevel);
+    SchemaPosition child(String name, int addedLevels) {
+      List<String> childPath = new ArrayList<>(path);
+      childPath.add(name);
+      return new SchemaPosition(
+          childPath, repetition, definition + addedLevels, slotDefinitionLevel);
     }
 
     /** Returns the position of an element in this list. */
@@ -65,54 +66,56 @@ final class LeafColumns {
   }
 
   /** Returns the structure of a column, or null if the types cannot be converted. */
-  @Nullable Nesting nest(Type field, DataType wanted, ReadParts parts) {
-    return nest(field, wanted, parts, new SchemaPosition(List.of(), 0, 0, 0));
+  @Nullable Nesting nest(Type field, DataType tableType, ReadParts parts) {
+    return nest(field, tableType, parts, new SchemaPosition(List.of(), 0, 0, 0));
   }
 
   private @Nullable Nesting nest(
-      Type field, DataType wanted, ReadParts parts, SchemaPosition parent) {
+      Type field, DataType tableType, ReadParts parts, SchemaPosition parent) {
     if (field.isRepetition(Repetition.REPEATED)) {
-      return wanted.kind() == TypeKind.ARRAY ? nestBareList(field, wanted, parts, parent) : null;
+      return tableType.kind() == TypeKind.ARRAY
+          ? nestBareList(field, tableType, parts, parent)
+          : null;
     }
-    int more = field.isRepetition(Repetition.OPTIONAL) ? 1 : 0;
-    return nestValue(field, wanted, parts, parent.child(field.getName(), more));
+    int addedLevels = field.isRepetition(Repetition.OPTIONAL) ? 1 : 0;
+    return nestValue(field, tableType, parts, parent.child(field.getName(), addedLevels));
   }
 
   private @Nullable Nesting nestValue(
-      Type field, DataType wanted, ReadParts parts, SchemaPosition place) {
+      Type field, DataType tableType, ReadParts parts, SchemaPosition position) {
     if (FileTypes.isNull(field)) {
-      return absent(wanted, addLevelsOnlyLeaf(field, place), place);
+      return absent(tableType, addLevelsOnlyLeaf(field, position), position);
     }
-    if (!wanted.isNested()) {
-      return field.isPrimitive() ? nestLeaf(field.asPrimitiveType(), wanted, place) : null;
+    if (!tableType.isNested()) {
+      return field.isPrimitive() ? nestLeaf(field.asPrimitiveType(), tableType, position) : null;
     }
     if (field.isPrimitive()) {
       return null;
     }
     GroupType group = field.asGroupType();
-    if (wanted instanceof StructType struct) {
-      return nestStruct(group, struct, parts, place);
+    if (tableType instanceof StructType struct) {
+      return nestStruct(group, struct, parts, position);
     }
     if (group.getFieldCount() != 1 || !group.getType(0).isRepetition(Repetition.REPEATED)) {
       return null;
     }
     Type repeated = group.getType(0);
-    SchemaPosition item = place.repeated(repeated.getName());
-    if (wanted.kind() == TypeKind.MAP) {
-      return nestMap(repeated, wanted, parts, place, item);
+    SchemaPosition item = position.repeated(repeated.getName());
+    if (tableType.kind() == TypeKind.MAP) {
+      return nestMap(repeated, tableType, parts, position, item);
     }
     ReadParts elements = parts.child(0);
     if (elements == null) {
       return range(
-          place,
+          position,
           item,
-          List.of(absent(elementType(wanted), addLevelsOnlyLeaf(repeated, item), item)));
+          List.of(absent(elementType(tableType), addLevelsOnlyLeaf(repeated, item), item)));
     }
     return isElement(group, repeated)
-        ? list(nestValue(repeated, elementType(wanted), elements, item), place, item)
+        ? list(nestValue(repeated, elementType(tableType), elements, item), position, item)
         : list(
-            nest(repeated.asGroupType().getType(0), elementType(wanted), elements, item),
-            place,
+            nest(repeated.asGroupType().getType(0), elementType(tableType), elements, item),
+            position,
             item);
   }
 
@@ -120,15 +123,15 @@ final class LeafColumns {
    * Returns the structure of a repeated field without a group around it. Such a list is never NULL.
    */
   private @Nullable Nesting nestBareList(
-      Type field, DataType wanted, ReadParts parts, SchemaPosition parent) {
+      Type field, DataType tableType, ReadParts parts, SchemaPosition parent) {
     SchemaPosition item = parent.repeated(field.getName());
     ReadParts elements = parts.child(0);
     return elements == null
         ? range(
             parent,
             item,
-            List.of(absent(elementType(wanted), addLevelsOnlyLeaf(field, item), item)))
-        : list(nestValue(field, elementType(wanted), elements, item), parent, item);
+            List.of(absent(elementType(tableType), addLevelsOnlyLeaf(field, item), item)))
+        : list(nestValue(field, elementType(tableType), elements, item), parent, item);
   }
 
   private static DataType elementType(DataType list) {
@@ -147,16 +150,20 @@ final class LeafColumns {
   }
 
   private static @Nullable Nesting list(
-      @Nullable Nesting elements, SchemaPosition place, SchemaPosition item) {
-    return elements == null ? null : range(place, item, List.of(elements));
+      @Nullable Nesting elements, SchemaPosition position, SchemaPosition item) {
+    return elements == null ? null : range(position, item, List.of(elements));
   }
 
   private @Nullable Nesting nestMap(
-      Type repeated, DataType wanted, ReadParts parts, SchemaPosition place, SchemaPosition item) {
+      Type repeated,
+      DataType tableType,
+      ReadParts parts,
+      SchemaPosition position,
+      SchemaPosition item) {
     if (repeated.isPrimitive() || repeated.asGroupType().getFieldCount() != 2) {
       return null;
     }
-    List<DataType> types = wanted.children();
+    List<DataType> types = tableType.children();
     List<@Nullable Nesting> entry = new ArrayList<>();
     int witness = -1;
     for (int i = 0; i < types.size(); i++) {
@@ -169,7 +176,7 @@ final class LeafColumns {
       entry.add(nested);
       witness = nested == null ? witness : nested.witness();
     }
-    return range(place, item, fillAbsentParts(entry, types, witness, repeated, item));
+    return range(position, item, fillAbsentParts(entry, types, witness, repeated, item));
   }
 
   /**
@@ -184,50 +191,50 @@ final class LeafColumns {
       List<DataType> types,
       int witness,
       Type group,
-      SchemaPosition place) {
-    int known = witness < 0 ? addLevelsOnlyLeaf(group, place) : witness;
+      SchemaPosition position) {
+    int witnessLeaf = witness < 0 ? addLevelsOnlyLeaf(group, position) : witness;
     List<Nesting> all = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       Nesting part = parts.get(i);
-      all.add(part != null ? part : absent(types.get(i), known, place));
+      all.add(part != null ? part : absent(types.get(i), witnessLeaf, position));
     }
     return all;
   }
 
-  private static Nesting absent(DataType type, int witness, SchemaPosition place) {
-    return new Nesting.Absent(place.repetition(), place.slotDefinitionLevel(), witness, type);
+  private static Nesting absent(DataType type, int witness, SchemaPosition position) {
+    return new Nesting.Absent(position.repetition(), position.slotDefinitionLevel(), witness, type);
   }
 
-  private static Nesting range(SchemaPosition place, SchemaPosition item, List<Nesting> items) {
+  private static Nesting range(SchemaPosition position, SchemaPosition item, List<Nesting> items) {
     return new Nesting.Range(
-        place.repetition(),
-        place.slotDefinitionLevel(),
+        position.repetition(),
+        position.slotDefinitionLevel(),
         items.get(0).witness(),
-        place.definition(),
+        position.definition(),
         item.definition(),
         items);
   }
 
   private @Nullable Nesting nestStruct(
-      GroupType group, StructType wanted, ReadParts parts, SchemaPosition place) {
+      GroupType group, StructType tableType, ReadParts parts, SchemaPosition position) {
     List<@Nullable Nesting> fields = new ArrayList<>();
     int witness = -1;
-    for (StructType.Field field : wanted.fields()) {
+    for (StructType.Field field : tableType.fields()) {
       ReadParts part = parts.child(fields.size());
       Type stored = part == null ? null : FileColumns.fieldNamed(group, field.name());
-      Nesting nested = stored == null ? null : nest(stored, field.type(), part, place);
+      Nesting nested = stored == null ? null : nest(stored, field.type(), part, position);
       if (stored != null && nested == null) {
         return null;
       }
       fields.add(nested);
       witness = witness < 0 && nested != null ? nested.witness() : witness;
     }
-    List<Nesting> all = fillAbsentParts(fields, wanted.children(), witness, group, place);
+    List<Nesting> all = fillAbsentParts(fields, tableType.children(), witness, group, position);
     return new Nesting.Struct(
-        place.repetition(),
-        place.slotDefinitionLevel(),
+        position.repetition(),
+        position.slotDefinitionLevel(),
         all.get(0).witness(),
-        place.definition(),
+        position.definition(),
         all);
   }
 
@@ -235,8 +242,8 @@ final class LeafColumns {
    * Adds a leaf column that is read only for its levels, which determine how many values there are
    * and which of them are NULL. Prefers a leaf of numbers, as it is cheap to read.
    */
-  private int addLevelsOnlyLeaf(Type field, SchemaPosition place) {
-    List<String> path = new ArrayList<>(place.path());
+  private int addLevelsOnlyLeaf(Type field, SchemaPosition position) {
+    List<String> path = new ArrayList<>(position.path());
     Type current = field;
     while (!current.isPrimitive()) {
       current =
@@ -260,32 +267,35 @@ final class LeafColumns {
    * most, then a repeated field, then each level of nesting.
    */
   private static int readCost(Type field) {
-    int own = field.isRepetition(Repetition.REPEATED) ? 20 : 1;
+    int ownCost = field.isRepetition(Repetition.REPEATED) ? 20 : 1;
     return field.isPrimitive()
-        ? own
+        ? ownCost
             + (field.asPrimitiveType().getPrimitiveTypeName() == PrimitiveTypeName.BINARY ? 99 : 0)
-        : own
+        : ownCost
             + field.asGroupType().getFields().stream()
                 .mapToInt(LeafColumns::readCost)
                 .min()
                 .orElse(0);
   }
 
-  private @Nullable Nesting nestLeaf(PrimitiveType column, DataType wanted, SchemaPosition place) {
-    UnaryOperator<FlatVector> conversion = ParquetConversions.find(column, wanted, times);
+  private @Nullable Nesting nestLeaf(
+      PrimitiveType column, DataType tableType, SchemaPosition position) {
+    UnaryOperator<FlatVector> conversion = ParquetConversions.find(column, tableType, times);
     if (conversion == null) {
       return null;
     }
-    ColumnDescriptor descriptor = schema.getColumnDescription(place.path().toArray(new String[0]));
-    int number = addLeaf(descriptor, conversion, wanted.physical(), place.slotDefinitionLevel());
-    return new Nesting.Leaf(place.repetition(), place.slotDefinitionLevel(), number);
+    ColumnDescriptor descriptor =
+        schema.getColumnDescription(position.path().toArray(new String[0]));
+    int number =
+        addLeaf(descriptor, conversion, tableType.physical(), position.slotDefinitionLevel());
+    return new Nesting.Leaf(position.repetition(), position.slotDefinitionLevel(), number);
   }
 
   private int addLeaf(
       ColumnDescriptor descriptor,
       UnaryOperator<FlatVector> conversion,
       PhysicalKind kind,
-      int slot) {
+      int slotDefinitionLevel) {
     PrimitiveType type = descriptor.getPrimitiveType();
     ColumnShape shape =
         new ColumnShape(
@@ -295,7 +305,7 @@ final class LeafColumns {
             descriptor.getMaxDefinitionLevel(),
             conversion,
             kind);
-    leaves.add(new FileColumn.Leaf(descriptor, shape, slot));
+    leaves.add(new FileColumn.Leaf(descriptor, shape, slotDefinitionLevel));
     return leaves.size() - 1;
   }
 }

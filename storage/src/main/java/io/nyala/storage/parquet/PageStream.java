@@ -70,10 +70,10 @@ final class PageStream extends InputStream {
     if (position == limit && !fill()) {
       return -1;
     }
-    int here = Math.min(count, limit - position);
-    System.arraycopy(buffer, position, target, from, here);
-    position += here;
-    return here;
+    int copiedBytes = Math.min(count, limit - position);
+    System.arraycopy(buffer, position, target, from, copiedBytes);
+    position += copiedBytes;
+    return copiedBytes;
   }
 
   /**

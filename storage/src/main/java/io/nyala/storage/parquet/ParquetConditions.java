@@ -113,10 +113,10 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   }
 
   /** Returns whether no value of the file becomes NULL by the conversion to the table's type. */
-  private static boolean keepsEveryValue(PrimitiveType type, DataType wanted) {
-    DataType stored = FileTypes.of(type, wanted);
+  private static boolean keepsEveryValue(PrimitiveType type, DataType targetType) {
+    DataType stored = FileTypes.of(type, targetType);
     return !FileTypes.isUnsigned(type)
-        && (stored.equals(wanted) || stored.isCharacter() && wanted.isCharacter());
+        && (stored.equals(targetType) || stored.isCharacter() && targetType.isCharacter());
   }
 
   @Override
@@ -125,18 +125,18 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
     if (type == null || equalityOnly && comparison != Comparison.EQUAL) {
       return null;
     }
-    DataType wanted = tableType(column);
-    boolean floating = wanted.kind() == TypeKind.DOUBLE || wanted.kind() == TypeKind.FLOAT;
+    DataType targetType = tableType(column);
+    boolean floating = targetType.kind() == TypeKind.DOUBLE || targetType.kind() == TypeKind.FLOAT;
     boolean greater = comparison == Comparison.GREATER || comparison == Comparison.GREATER_OR_EQUAL;
     if (floating && greater) {
       return null; // NaN is greater than all numbers, and statistics do not include it
     }
-    StoredLiteral value = StoredLiteral.of(type, wanted, literal, times);
+    StoredLiteral value = StoredLiteral.of(type, targetType, literal, times);
     if (value == null || !value.exact() && comparison == Comparison.EQUAL) {
       return null;
     }
-    Comparison sound = value.exact() ? comparison : forRoundedDownLiteral(comparison);
-    return onColumn(type, value.value(), new Compare(sound));
+    Comparison safeComparison = value.exact() ? comparison : forRoundedDownLiteral(comparison);
+    return onColumn(type, value.value(), new Compare(safeComparison));
   }
 
   /**
@@ -154,13 +154,13 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   @Override
   protected @Nullable FilterPredicate in(int column, List<Object> literals, boolean negated) {
     PrimitiveType type = fileType(column);
-    DataType wanted = type == null ? DataType.VOID : tableType(column);
-    if (type == null || negated && (equalityOnly || wanted.physical() == PhysicalKind.DOUBLE)) {
+    DataType targetType = type == null ? DataType.VOID : tableType(column);
+    if (type == null || negated && (equalityOnly || targetType.physical() == PhysicalKind.DOUBLE)) {
       return null;
     }
     List<Comparable<?>> values = new ArrayList<>();
     for (Object literal : literals) {
-      StoredLiteral value = StoredLiteral.of(type, wanted, literal, times);
+      StoredLiteral value = StoredLiteral.of(type, targetType, literal, times);
       if (value == null || !value.exact()) {
         return null;
       }
@@ -220,9 +220,9 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   }
 
   /** Returns whether two types are decimals of the same scale. */
-  static boolean haveSameScale(DataType stored, DataType wanted) {
+  static boolean haveSameScale(DataType stored, DataType targetType) {
     return stored instanceof DecimalType from
-        && wanted instanceof DecimalType to
+        && targetType instanceof DecimalType to
         && from.scale() == to.scale();
   }
 }

@@ -30,53 +30,53 @@ final class ParquetConversions {
 
   /** Returns the conversion of decoded values, or null if the types cannot be converted. */
   static @Nullable UnaryOperator<FlatVector> find(
-      PrimitiveType column, DataType wanted, FileTimes times) {
+      PrimitiveType column, DataType tableType, FileTimes times) {
     if (column.getLogicalTypeAnnotation() instanceof DecimalLogicalTypeAnnotation decimal
         && decimal.getScale() > DataType.MAX_DECIMAL_PRECISION) {
       return null;
     }
-    DataType stored = FileTypes.of(column, wanted);
-    UnaryOperator<FlatVector> further = findConversion(stored, wanted);
-    if (further == null) {
+    DataType fileType = FileTypes.of(column, tableType);
+    UnaryOperator<FlatVector> toTableType = findConversion(fileType, tableType);
+    if (toTableType == null) {
       return null;
     }
-    UnaryOperator<FlatVector> first = StoredValues.conversion(column, stored, times);
-    if (first == null) {
-      return further;
+    UnaryOperator<FlatVector> toFileType = StoredValues.conversion(column, fileType, times);
+    if (toFileType == null) {
+      return toTableType;
     }
-    return vector -> further.apply(first.apply(vector));
+    return vector -> toTableType.apply(toFileType.apply(vector));
   }
 
   private static @Nullable UnaryOperator<FlatVector> findConversion(
-      DataType stored, DataType wanted) {
-    if (stored.equals(wanted)) {
+      DataType fileType, DataType tableType) {
+    if (fileType.equals(tableType)) {
       return UnaryOperator.identity();
     }
-    if (wanted.isCharacter() || wanted.kind() == TypeKind.BINARY) {
-      return toBytes(stored, wanted);
+    if (tableType.isCharacter() || tableType.kind() == TypeKind.BINARY) {
+      return toBytes(fileType, tableType);
     }
-    if (!stored.isNumeric() || !wanted.isNumeric()) {
+    if (!fileType.isNumeric() || !tableType.isNumeric()) {
       return null;
     }
-    if (wanted.isInteger() && stored.isInteger()) {
-      long max = maxValueOf(wanted);
-      return max >= maxValueOf(stored)
+    if (tableType.isInteger() && fileType.isInteger()) {
+      long max = maxValueOf(tableType);
+      return max >= maxValueOf(fileType)
           ? UnaryOperator.identity()
           : vector -> narrowIntegers(vector, max);
     }
-    if (wanted.isInteger() && stored.physical() == PhysicalKind.DOUBLE) {
-      long max = maxValueOf(wanted);
+    if (tableType.isInteger() && fileType.physical() == PhysicalKind.DOUBLE) {
+      long max = maxValueOf(tableType);
       return vector -> toWholeNumbers((DoubleVector) vector, max);
     }
-    if (wanted.isInteger() && stored instanceof DecimalType from) {
-      long max = maxValueOf(wanted);
+    if (tableType.isInteger() && fileType instanceof DecimalType from) {
+      long max = maxValueOf(tableType);
       return vector -> WholeDecimals.of(vector, from.scale(), max);
     }
-    if (wanted.kind() == TypeKind.FLOAT && stored.kind() == TypeKind.DOUBLE) {
+    if (tableType.kind() == TypeKind.FLOAT && fileType.kind() == TypeKind.DOUBLE) {
       return vector -> toFloats((DoubleVector) vector);
     }
-    if (wanted instanceof DecimalType to
-        && stored instanceof DecimalType from
+    if (tableType instanceof DecimalType to
+        && fileType instanceof DecimalType from
         && to.scale() == from.scale()
         && to.precision() >= from.precision()
         && to.physical() == from.physical()) {
@@ -84,31 +84,32 @@ final class ParquetConversions {
     }
     // Treats FLOAT as DOUBLE, so that a conversion to DECIMAL uses the exact value instead of the
     // shortest decimal string of the FLOAT.
-    return cast(stored.kind() == TypeKind.FLOAT ? DataType.DOUBLE : stored, wanted);
+    return cast(fileType.kind() == TypeKind.FLOAT ? DataType.DOUBLE : fileType, tableType);
   }
 
-  private static @Nullable UnaryOperator<FlatVector> toBytes(DataType stored, DataType wanted) {
+  private static @Nullable UnaryOperator<FlatVector> toBytes(
+      DataType fileType, DataType tableType) {
     UnaryOperator<FlatVector> text = UnaryOperator.identity();
-    if (stored.kind() == TypeKind.BOOLEAN) {
+    if (fileType.kind() == TypeKind.BOOLEAN) {
       text = vector -> booleansToStrings((LongVector) vector);
-    } else if (stored.physical() != PhysicalKind.BYTES) {
-      text = cast(stored, DataType.STRING);
-      if (stored instanceof DecimalType decimal && decimal.scale() > 0) {
+    } else if (fileType.physical() != PhysicalKind.BYTES) {
+      text = cast(fileType, DataType.STRING);
+      if (fileType instanceof DecimalType decimal && decimal.scale() > 0) {
         UnaryOperator<FlatVector> digits = text;
         text = vector -> stripTrailingZeros((BytesVector) digits.apply(vector));
       }
     }
-    if (wanted.kind() == TypeKind.BINARY) {
-      return stored.physical() == PhysicalKind.BYTES ? text : null;
+    if (tableType.kind() == TypeKind.BINARY) {
+      return fileType.physical() == PhysicalKind.BYTES ? text : null;
     }
-    UnaryOperator<FlatVector> whole = text;
-    if (wanted instanceof DataType.VarcharType varchar) {
-      return vector -> truncate((BytesVector) whole.apply(vector), varchar.length(), false);
+    UnaryOperator<FlatVector> untruncated = text;
+    if (tableType instanceof DataType.VarcharType varchar) {
+      return vector -> truncate((BytesVector) untruncated.apply(vector), varchar.length(), false);
     }
-    if (wanted instanceof DataType.CharType fixed) {
-      return vector -> truncate((BytesVector) whole.apply(vector), fixed.length(), true);
+    if (tableType instanceof DataType.CharType fixed) {
+      return vector -> truncate((BytesVector) untruncated.apply(vector), fixed.length(), true);
     }
-    return whole;
+    return untruncated;
   }
 
   /** Returns a conversion that works like CAST. */

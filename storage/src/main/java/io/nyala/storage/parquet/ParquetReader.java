@@ -33,7 +33,7 @@ final class ParquetReader implements FileReader {
   private final Split split;
   private final SelectedGroups groups;
   private final List<FileColumn> columns;
-  private final boolean numbered;
+  private final boolean includesRowNumbers;
   private final int batchSize;
   private final MemoryContext memory;
   private final int groupsInRange;
@@ -48,7 +48,7 @@ final class ParquetReader implements FileReader {
   /**
    * Creates a reader.
    *
-   * @param numbered whether each batch gets a last column with {@link RowNumbers}
+   * @param includesRowNumbers whether each batch gets a last column with {@link RowNumbers}
    * @param groupsInRange number of row groups in the split before any was skipped
    * @param cache caches decoded columns of the file; null if nothing may be cached
    */
@@ -56,7 +56,7 @@ final class ParquetReader implements FileReader {
       Split split,
       SelectedGroups groups,
       List<FileColumn> columns,
-      boolean numbered,
+      boolean includesRowNumbers,
       int groupsInRange,
       int batchSize,
       MemoryContext memory,
@@ -65,7 +65,7 @@ final class ParquetReader implements FileReader {
     this.cache = cache;
     this.groups = groups;
     this.columns = columns;
-    this.numbered = numbered;
+    this.includesRowNumbers = includesRowNumbers;
     this.groupsInRange = groupsInRange;
     this.groupsSkipped = (long) groupsInRange - groups.count();
     this.batchSize = batchSize;
@@ -103,8 +103,8 @@ final class ParquetReader implements FileReader {
      * without a gap; 0 at the end.
      */
     int available(int limit) {
-      int most = alignsToCachedPages ? Math.min(limit, PackedColumn.rowsLeftInPage(row)) : limit;
-      return range == ranges.size() ? 0 : (int) Math.min(most, ranges.get(range).to + 1 - row);
+      int maxRows = alignsToCachedPages ? Math.min(limit, PackedColumn.rowsLeftInPage(row)) : limit;
+      return range == ranges.size() ? 0 : (int) Math.min(maxRows, ranges.get(range).to + 1 - row);
     }
 
     void advance(int count) {
@@ -169,8 +169,8 @@ final class ParquetReader implements FileReader {
   }
 
   private VectorBatch createBatch(SectionCursor from, long row, int count) {
-    Vector[] vectors = new Vector[columns.size() + (numbered ? 1 : 0)];
-    if (numbered) {
+    Vector[] vectors = new Vector[columns.size() + (includesRowNumbers ? 1 : 0)];
+    if (includesRowNumbers) {
       vectors[columns.size()] =
           RowNumbers.from(groups.get(nextGroup - 1).getRowIndexOffset() + row, count);
     }
@@ -185,8 +185,8 @@ final class ParquetReader implements FileReader {
                   column.column().type().physical(),
                   () -> decode(column, row, () -> decoder.read(row, count)),
                   decoder.isSelective()
-                      ? (chosen, wanted) ->
-                          decode(column, row, () -> decoder.read(row, count, chosen, wanted))
+                      ? (chosen, selectedCount) ->
+                          decode(column, row, () -> decoder.read(row, count, chosen, selectedCount))
                       : null);
     }
     return new VectorBatch(count, vectors);

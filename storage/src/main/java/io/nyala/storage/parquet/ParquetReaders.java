@@ -102,10 +102,10 @@ public final class ParquetReaders {
     List<FileColumn> columns = FileColumns.of(footer, scan, times, split.path());
     ParquetReadOptions.Builder options = options();
     FilterPredicate conditions = ParquetConditions.of(scan, columns, times);
-    FilterCompat.Filter wanted =
+    FilterCompat.Filter filter =
         conditions == null ? FilterCompat.NOOP : FilterCompat.get(conditions);
     options
-        .withRecordFilter(wanted)
+        .withRecordFilter(filter)
         .useStatsFilter()
         .useDictionaryFilter(false)
         .useBloomFilter(false);
@@ -120,7 +120,7 @@ public final class ParquetReaders {
             .toList());
     return new ParquetReader(
         split,
-        new SelectedGroups(input, file, wanted),
+        new SelectedGroups(input, file, filter),
         columns,
         RowNumbers.areIn(scan),
         footer.getBlocks().size(),
@@ -132,35 +132,38 @@ public final class ParquetReaders {
   /**
    * Opens the file with the row groups that may contain matching rows.
    *
-   * @param values the equality and IN conditions; null if there are none
+   * @param equalityConditions the equality and IN conditions; null if there are none
    */
   private static ParquetFileReader openFile(
       ParquetInput input,
       ParquetMetadata footer,
       ParquetReadOptions options,
-      @Nullable FilterPredicate values)
+      @Nullable FilterPredicate equalityConditions)
       throws IOException {
     ParquetFileReader file = ParquetFileReader.open(input, footer, options, input.newStream());
-    if (values == null) {
+    if (equalityConditions == null) {
       return file;
     }
-    List<BlockMetaData> left =
+    List<BlockMetaData> remainingGroups =
         RowGroupFilter.filterRowGroups(
             List.of(FilterLevel.DICTIONARY, FilterLevel.BLOOMFILTER),
-            FilterCompat.get(values),
+            FilterCompat.get(equalityConditions),
             file.getRowGroups(),
             file);
-    return left.size() == file.getRowGroups().size()
+    return remainingGroups.size() == file.getRowGroups().size()
         ? file
         : ParquetFileReader.open(
-            input, new ParquetMetadata(footer.getFileMetaData(), left), options, input.newStream());
+            input,
+            new ParquetMetadata(footer.getFileMetaData(), remainingGroups),
+            options,
+            input.newStream());
   }
 
   /** Returns the parsed footer from the cache, or reads it. */
   private static ParquetMetadata footer(
       ParquetInput input, @Nullable CachedFileSystem cache, Split split) throws IOException {
-    if (cache != null && cache.footer() instanceof ParquetMetadata known) {
-      return known;
+    if (cache != null && cache.footer() instanceof ParquetMetadata cachedFooter) {
+      return cachedFooter;
     }
     ParquetMetadata footer = read(input, split);
     if (footer.getFileMetaData().getEncryptionType() != EncryptionType.UNENCRYPTED) {
@@ -176,14 +179,14 @@ public final class ParquetReaders {
 
   /** Returns the footer with only those row groups whose midpoint is in the split's range. */
   private static ParquetMetadata restrictToSplit(ParquetMetadata footer, Split split) {
-    List<BlockMetaData> own = new ArrayList<>();
+    List<BlockMetaData> groupsInSplit = new ArrayList<>();
     for (BlockMetaData block : footer.getBlocks()) {
       long middle = middleOffset(block);
       if (middle >= split.start() && middle < split.start() + split.length()) {
-        own.add(block);
+        groupsInSplit.add(block);
       }
     }
-    return new ParquetMetadata(footer.getFileMetaData(), own);
+    return new ParquetMetadata(footer.getFileMetaData(), groupsInSplit);
   }
 
   /**

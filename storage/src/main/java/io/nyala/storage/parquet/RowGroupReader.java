@@ -82,7 +82,7 @@ final class RowGroupReader {
     block.getColumns().forEach(chunk -> chunks.put(chunk.getPath(), chunk));
     findCachedColumns();
     // If all columns are cached, filtering their rows is cheaper than reading the page index.
-    RowRanges rows = areAllColumnsCached() ? allRows() : wantedRows();
+    RowRanges rows = areAllColumnsCached() ? allRows() : matchingRows();
     if (rows.rowCount() > 0) {
       divideIntoSections(rows, FileReader.sectionBytes(memory));
     }
@@ -126,7 +126,7 @@ final class RowGroupReader {
    * Returns the rows of those pages that may have matching values; all rows if the file has no page
    * index.
    */
-  private RowRanges wantedRows() {
+  private RowRanges matchingRows() {
     if (block.getRowCount() == 0) {
       return RowRanges.EMPTY;
     }
@@ -137,12 +137,12 @@ final class RowGroupReader {
   }
 
   private PageIndexes indexes() {
-    PageIndexes known = indexes;
-    if (known == null) {
-      known = groups.readPageIndexes(groupIndex);
-      indexes = known;
+    PageIndexes loadedIndexes = indexes;
+    if (loadedIndexes == null) {
+      loadedIndexes = groups.readPageIndexes(groupIndex);
+      indexes = loadedIndexes;
     }
-    return known;
+    return loadedIndexes;
   }
 
   /** Returns the number of a column in the file. */
@@ -162,26 +162,26 @@ final class RowGroupReader {
   private void divideIntoSections(RowRanges rows, long budget) {
     long dictionaries = flatBytes(0);
     long values = flatBytes(rows.rowCount()) - dictionaries;
-    long most = Math.max(1, Math.max(budget - dictionaries, dictionaries));
-    long count = Math.min(rows.rowCount() / MIN_SECTION_ROWS, values / most + 1);
+    long maxSectionBytes = Math.max(1, Math.max(budget - dictionaries, dictionaries));
+    long count = Math.min(rows.rowCount() / MIN_SECTION_ROWS, values / maxSectionBytes + 1);
     if (count <= 1 || !hasPageOffsets()) {
       sections.add(rows);
       return;
     }
     long size = (rows.rowCount() + count - 1) / count;
     long begin = 0;
-    long room = size;
+    long rowsLeftInSection = size;
     for (RowRanges.Range range : rows.getRanges()) {
       long row = range.from;
-      while (room <= range.to + 1 - row) {
-        row += room;
+      while (rowsLeftInSection <= range.to + 1 - row) {
+        row += rowsLeftInSection;
         sections.add(rowsBetween(rows, begin, row - 1));
         begin = row;
-        room = size;
+        rowsLeftInSection = size;
       }
-      room -= range.to + 1 - row;
+      rowsLeftInSection -= range.to + 1 - row;
     }
-    if (room < size) {
+    if (rowsLeftInSection < size) {
       sections.add(rowsBetween(rows, begin, block.getRowCount() - 1));
     }
   }
@@ -203,13 +203,13 @@ final class RowGroupReader {
 
   /** Returns the approximate size in the file of {@code rows} rows, without nested columns. */
   private long flatBytes(long rows) {
-    double wanted = (double) rows / block.getRowCount();
+    double rowFraction = (double) rows / block.getRowCount();
     long bytes = 0;
     for (int i = 0; i < columns.size(); i++) {
       if (isUncachedFlat(i)) {
         ColumnChunkMetaData chunk = chunk(columns.get(i).leaves().get(0));
         long dictionary = Math.max(0, chunk.getFirstDataPageOffset() - chunk.getStartingPos());
-        bytes += dictionary + (long) (wanted * (chunk.getTotalSize() - dictionary));
+        bytes += dictionary + (long) (rowFraction * (chunk.getTotalSize() - dictionary));
       }
     }
     return bytes;
@@ -334,13 +334,13 @@ final class RowGroupReader {
    * Returns the number of rows for a batch of the scan's columns, see {@link
    * MemoryContext#batchRows}.
    */
-  int batchRows(int most) {
+  int batchRows(int maxSectionBytes) {
     long bytes =
         columns.stream()
             .flatMap(column -> column.leaves().stream())
             .mapToLong(leaf -> chunk(leaf).getTotalUncompressedSize())
             .sum();
-    return memory.batchRows(most, bytes, block.getRowCount());
+    return memory.batchRows(maxSectionBytes, bytes, block.getRowCount());
   }
 
   /** Returns the number of bytes read from the file so far. */

@@ -28,24 +28,25 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
    * result.
    */
   static @Nullable StoredLiteral of(
-      PrimitiveType column, DataType wanted, Object literal, FileTimes times) {
-    DataType stored = FileTypes.of(column, wanted);
+      PrimitiveType column, DataType tableType, Object literal, FileTimes times) {
+    DataType fileType = FileTypes.of(column, tableType);
     if (FileTypes.isUnsigned(column) || FileTypes.isNull(column)) {
       return null;
     }
-    if (stored.isInteger() && wanted.isInteger()) {
+    if (fileType.isInteger() && tableType.isInteger()) {
       return literal instanceof Long value ? ofInteger(column, value, true) : null;
     }
-    if (stored instanceof DecimalType decimal && ParquetConditions.haveSameScale(stored, wanted)) {
+    if (fileType instanceof DecimalType decimal
+        && ParquetConditions.haveSameScale(fileType, tableType)) {
       return literal instanceof BigDecimal value ? ofDecimal(column, decimal, value) : null;
     }
-    return switch (stored.kind()) {
+    return switch (fileType.kind()) {
       case DATE ->
-          wanted.kind() == TypeKind.DATE && !times.hybridDates() && literal instanceof Long days
+          tableType.kind() == TypeKind.DATE && !times.hybridDates() && literal instanceof Long days
               ? ofInteger(column, days, true)
               : null;
       case TIMESTAMP ->
-          wanted.kind() == TypeKind.TIMESTAMP
+          tableType.kind() == TypeKind.TIMESTAMP
                   && !times.hybridTimes()
                   && column.getLogicalTypeAnnotation()
                       instanceof TimestampLogicalTypeAnnotation timestamp
@@ -54,12 +55,12 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
               : null;
       case FLOAT, DOUBLE ->
           column.getPrimitiveTypeName() != PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY
-                  && (wanted.kind() == TypeKind.FLOAT || wanted.kind() == TypeKind.DOUBLE)
-              ? ofFloatingPoint(stored, wanted, literal)
+                  && (tableType.kind() == TypeKind.FLOAT || tableType.kind() == TypeKind.DOUBLE)
+              ? ofFloatingPoint(fileType, tableType, literal)
               : null;
       case STRING ->
           column.getPrimitiveTypeName() == PrimitiveTypeName.BINARY
-              ? ofString(wanted, literal)
+              ? ofString(tableType, literal)
               : null;
       default -> null;
     };
@@ -106,21 +107,22 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
           case MICROS -> 1_000_000L;
           case NANOS -> NANOS_PER_SECOND;
         };
-    long nanosEach = NANOS_PER_SECOND / perSecond;
+    long nanosPerUnit = NANOS_PER_SECOND / perSecond;
     if (Math.abs(value.seconds()) > Long.MAX_VALUE / perSecond - 1) {
       return null;
     }
     return new StoredLiteral(
-        value.seconds() * perSecond + value.nanos() / nanosEach, value.nanos() % nanosEach == 0);
+        value.seconds() * perSecond + value.nanos() / nanosPerUnit,
+        value.nanos() % nanosPerUnit == 0);
   }
 
   private static @Nullable StoredLiteral ofFloatingPoint(
-      DataType stored, DataType wanted, Object literal) {
+      DataType fileType, DataType tableType, Object literal) {
     if (!(literal instanceof Double value) || value.isNaN() || value == 0) {
       return null;
     }
-    if (stored.kind() == TypeKind.DOUBLE) {
-      return wanted.kind() == TypeKind.DOUBLE ? new StoredLiteral(value, true) : null;
+    if (fileType.kind() == TypeKind.DOUBLE) {
+      return tableType.kind() == TypeKind.DOUBLE ? new StoredLiteral(value, true) : null;
     }
     float single = value.floatValue();
     return single == value ? new StoredLiteral(single, true) : null;
@@ -130,14 +132,14 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
    * Converts a string literal. For a VARCHAR column the literal must be shorter than the column,
    * because longer values of the file are truncated when they are read.
    */
-  private static @Nullable StoredLiteral ofString(DataType wanted, Object literal) {
+  private static @Nullable StoredLiteral ofString(DataType tableType, Object literal) {
     if (!(literal instanceof String text)) {
       return null;
     }
-    boolean sound =
-        wanted.kind() == TypeKind.STRING
-            || wanted instanceof DataType.VarcharType varchar
+    boolean isComparable =
+        tableType.kind() == TypeKind.STRING
+            || tableType instanceof DataType.VarcharType varchar
                 && text.codePointCount(0, text.length()) < varchar.length();
-    return sound ? new StoredLiteral(Binary.fromString(text), true) : null;
+    return isComparable ? new StoredLiteral(Binary.fromString(text), true) : null;
   }
 }

@@ -103,22 +103,22 @@ final class StoredValues {
     for (int i = 0; i < size; i++) {
       int start = vector.starts()[i];
       int length = vector.lengths()[i];
-      long top;
+      long highBits;
       if (length <= Long.BYTES) {
         low[i] =
             length == 0 ? 0 : (long) BIG_ENDIAN_LONGS.get(data, start) >> (Long.SIZE - 8 * length);
-        top = low[i] >> 63;
+        highBits = low[i] >> 63;
       } else {
         low[i] = (long) BIG_ENDIAN_LONGS.get(data, start + length - Long.BYTES);
-        top = upperHalf(data, start, length);
-        if (exceeds128Bits(top, data, start, length)) {
+        highBits = upperHalf(data, start, length);
+        if (exceeds128Bits(highBits, data, start, length)) {
           nulls = nulls == vector.nulls() ? ParquetConversions.copyNulls(nulls, size) : nulls;
           nulls[i] = true;
         }
       }
       if (wide) {
-        high[i] = top;
-      } else if (top != low[i] >> 63) {
+        high[i] = highBits;
+      } else if (highBits != low[i] >> 63) {
         throw new CorruptPageException("a decimal has more digits than its type");
       }
     }
@@ -132,9 +132,9 @@ final class StoredValues {
   }
 
   /** Returns whether the bytes before the last 16 contain more than the sign. */
-  private static boolean exceeds128Bits(long top, byte[] data, int start, int length) {
+  private static boolean exceeds128Bits(long highBits, byte[] data, int start, int length) {
     for (int i = start; i < start + length - 2 * Long.BYTES; i++) {
-      if (data[i] != top >> 63) {
+      if (data[i] != highBits >> 63) {
         return true;
       }
     }
@@ -151,14 +151,15 @@ final class StoredValues {
 
   private static UnaryOperator<FlatVector> int96Conversion(FileTimes times) {
     ZoneClock clock = new ZoneClock(times.zone());
-    LegacyLocalTime old = new LegacyLocalTime(times.zone());
+    LegacyLocalTime legacyClock = new LegacyLocalTime(times.zone());
     return switch (times.int96()) {
       case INSTANT -> vector -> decodeInt96((BytesVector) vector, false);
       case JULIAN_DAY -> vector -> toLocalTimes(decodeInt96((BytesVector) vector, true), clock);
       case LEGACY_LOCAL ->
-          vector -> toLegacyLocalTimes(decodeInt96((BytesVector) vector, false), clock, old);
+          vector ->
+              toLegacyLocalTimes(decodeInt96((BytesVector) vector, false), clock, legacyClock);
       case LEGACY_INSTANT ->
-          vector -> fromLegacyInstants(decodeInt96((BytesVector) vector, false), old);
+          vector -> fromLegacyInstants(decodeInt96((BytesVector) vector, false), legacyClock);
     };
   }
 
@@ -194,13 +195,13 @@ final class StoredValues {
   }
 
   private static FlatVector toLegacyLocalTimes(
-      TimestampVector instants, ZoneClock clock, LegacyLocalTime old) {
+      TimestampVector instants, ZoneClock clock, LegacyLocalTime legacyClock) {
     long[] seconds = instants.seconds();
     for (int i = 0; i < instants.size(); i++) {
       if (!instants.isNull(i)) {
         seconds[i] =
             LegacyLocalTime.mayDiffer(seconds[i])
-                ? old.toLocal(seconds[i])
+                ? legacyClock.toLocal(seconds[i])
                 : clock.toLocal(seconds[i]);
       }
     }
@@ -235,11 +236,11 @@ final class StoredValues {
   }
 
   private static void splitIntoSecondsAndNanos(
-      long[] values, int size, long perSecond, int nanosEach, long[] seconds, int[] nanos) {
+      long[] values, int size, long perSecond, int nanosPerUnit, long[] seconds, int[] nanos) {
     for (int i = 0; i < size; i++) {
       long second = Math.floorDiv(values[i], perSecond);
       seconds[i] = second;
-      nanos[i] = (int) (values[i] - second * perSecond) * nanosEach;
+      nanos[i] = (int) (values[i] - second * perSecond) * nanosPerUnit;
     }
   }
 

@@ -36,13 +36,13 @@ public final class PartitionValues {
       return new Literal(type, null);
     }
     try {
-      return new Literal(type, value(type, text));
+      return new Literal(type, parseValue(type, text));
     } catch (IllegalArgumentException | DateTimeException e) {
       return new Literal(type, null);
     }
   }
 
-  private static @Nullable Object value(DataType type, String text) {
+  private static @Nullable Object parseValue(DataType type, String text) {
     return switch (type.kind()) {
       case TINYINT -> (long) Byte.parseByte(text.trim());
       case SMALLINT -> (long) Short.parseShort(text.trim());

@@ -101,26 +101,26 @@ public abstract class PushedConditions<P> {
   }
 
   private @Nullable P conjunction(List<Expression> arguments) {
-    P all = null;
+    P combined = null;
     for (Expression argument : arguments) {
       P part = translate(argument);
       if (part != null) {
-        all = all == null ? part : and(all, part);
+        combined = combined == null ? part : and(combined, part);
       }
     }
-    return all;
+    return combined;
   }
 
   private @Nullable P disjunction(List<Expression> arguments) {
-    P all = null;
+    P combined = null;
     for (Expression argument : arguments) {
       P part = translate(argument);
       if (part == null) {
         return null;
       }
-      all = all == null ? part : or(all, part);
+      combined = combined == null ? part : or(combined, part);
     }
-    return all;
+    return combined;
   }
 
   private @Nullable P negation(Expression argument) {
@@ -134,12 +134,12 @@ public abstract class PushedConditions<P> {
   }
 
   private @Nullable P nullTest(Expression argument, boolean negated) {
-    int column = column(argument);
+    int column = storedColumnIndex(argument);
     return column < 0 ? null : isNull(column, negated);
   }
 
   private @Nullable P membership(List<Expression> arguments, boolean negated) {
-    int column = column(arguments.get(0));
+    int column = storedColumnIndex(arguments.get(0));
     if (column < 0) {
       return null;
     }
@@ -169,7 +169,7 @@ public abstract class PushedConditions<P> {
     Expression left = arguments.get(0);
     Expression right = arguments.get(1);
     boolean mirrored = left instanceof Literal;
-    int column = column(mirrored ? right : left);
+    int column = storedColumnIndex(mirrored ? right : left);
     Object value = (mirrored ? left : right) instanceof Literal literal ? literal.value() : null;
     return column < 0 || value == null
         ? null
@@ -180,7 +180,7 @@ public abstract class PushedConditions<P> {
    * Returns the position of a stored column in the scan's output, or -1 if the expression does not
    * refer to a stored column.
    */
-  private int column(Expression expression) {
+  private int storedColumnIndex(Expression expression) {
     return expression instanceof ColumnReference reference
             && output.get(reference.index()).isStored()
         ? reference.index()

@@ -79,9 +79,9 @@ final class BitVectors {
         return null;
       }
     }
-    int form = in.get();
-    int indexBits = (form >>> 4) & 0xf;
-    int width = form & WIDTH_MASK;
+    int headerByte = in.get();
+    int indexBits = (headerByte >>> 4) & 0xf;
+    int width = headerByte & WIDTH_MASK;
     if (indexBits < MIN_INDEX_BITS) {
       return null;
     }

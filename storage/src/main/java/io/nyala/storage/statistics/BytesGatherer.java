@@ -95,13 +95,13 @@ final class BytesGatherer extends ColumnGatherer {
    * at a time as long as they are ASCII.
    */
   private static int countContinuationBytes(byte[] data, int start, int size) {
-    int ascii = start;
-    while (ascii + Long.BYTES <= start + size
-        && ((long) LONG_VIEW.get(data, ascii) & HIGH_BITS) == 0) {
-      ascii += Long.BYTES;
+    int asciiEnd = start;
+    while (asciiEnd + Long.BYTES <= start + size
+        && ((long) LONG_VIEW.get(data, asciiEnd) & HIGH_BITS) == 0) {
+      asciiEnd += Long.BYTES;
     }
     int continuations = 0;
-    for (int i = ascii; i < start + size; i++) {
+    for (int i = asciiEnd; i < start + size; i++) {
       continuations += data[i] < -64 ? 1 : 0; // 0x80 to 0xbf as signed bytes
     }
     return continuations;

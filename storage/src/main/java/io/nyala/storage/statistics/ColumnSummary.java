@@ -68,12 +68,12 @@ public record ColumnSummary(
     if (rows == 0 || other.rows == 0) {
       return rows == 0 ? other : this;
     }
-    DistinctSketch both = mergeSketches(other);
+    DistinctSketch mergedSketch = mergeSketches(other);
     return new ColumnSummary(
         rows + other.rows,
         nulls + other.nulls,
-        both != null ? both.estimate() : distinctOfBoth(other),
-        both,
+        mergedSketch != null ? mergedSketch.estimate() : estimateMergedDistinct(other),
+        mergedSketch,
         mergeHistograms(other),
         minOrMax(low, other.low, -1),
         minOrMax(high, other.high, 1),
@@ -87,19 +87,19 @@ public record ColumnSummary(
    * overlap, the values of the summary with fewer distinct values are assumed to occur in the other
    * one too.
    */
-  private long distinctOfBoth(ColumnSummary other) {
-    long most = Math.max(distinct, other.distinct);
-    boolean fewer = distinct <= other.distinct;
-    ColumnSummary smaller = fewer ? this : other;
-    ColumnSummary larger = fewer ? other : this;
+  private long estimateMergedDistinct(ColumnSummary other) {
+    long maxDistinct = Math.max(distinct, other.distinct);
+    boolean hasFewerDistinct = distinct <= other.distinct;
+    ColumnSummary smaller = hasFewerDistinct ? this : other;
+    ColumnSummary larger = hasFewerDistinct ? other : this;
     double from = Math.max(toDouble(smaller.low), toDouble(larger.low));
     double to = Math.min(toDouble(smaller.high), toDouble(larger.high));
     double span = toDouble(smaller.high) - toDouble(smaller.low);
     if (Double.isNaN(to - from) || smaller.distinct <= 0) {
-      return most;
+      return maxDistinct;
     }
-    double outside = to < from ? 1 : span == 0 ? 0 : 1 - (to - from) / span;
-    return most + Math.round(smaller.distinct * outside);
+    double fractionOutsideOverlap = to < from ? 1 : span == 0 ? 0 : 1 - (to - from) / span;
+    return maxDistinct + Math.round(smaller.distinct * fractionOutsideOverlap);
   }
 
   private static double toDouble(@Nullable Object value) {

@@ -198,8 +198,10 @@ public final class DistinctSketch {
    */
   private int valueFor(int bits, int index, int entry) {
     int value = entry & VALUE_MASK;
-    int moved = index >>> bits;
-    return moved == 0 ? value + indexBits - bits : Integer.numberOfTrailingZeros(moved) + 1;
+    int removedIndexBits = index >>> bits;
+    return removedIndexBits == 0
+        ? value + indexBits - bits
+        : Integer.numberOfTrailingZeros(removedIndexBits) + 1;
   }
 
   /** Returns the estimated number of distinct values; 0 for an empty sketch. */
@@ -208,14 +210,14 @@ public final class DistinctSketch {
       double slots = 1 << SPARSE_BITS;
       return Math.round(slots * Math.log(slots / (slots - entryCount)));
     }
-    int top = Long.SIZE - indexBits + 1;
+    int maxRegisterValue = Long.SIZE - indexBits + 1;
     int[] counts = new int[VALUE_MASK + 1];
     for (byte register : denseRegisters) {
       counts[register]++;
     }
     double registers = denseRegisters.length;
-    double sum = registers * tau(1 - counts[Math.min(top, VALUE_MASK)] / registers);
-    for (int value = Math.min(top, VALUE_MASK) - 1; value >= 1; value--) {
+    double sum = registers * tau(1 - counts[Math.min(maxRegisterValue, VALUE_MASK)] / registers);
+    for (int value = Math.min(maxRegisterValue, VALUE_MASK) - 1; value >= 1; value--) {
       sum = 0.5 * (sum + counts[value]);
     }
     sum += registers * sigma(counts[0] / registers);
@@ -223,38 +225,38 @@ public final class DistinctSketch {
   }
 
   /** The function sigma of Ertl's paper, which corrects for empty registers. */
-  private static double sigma(double share) {
-    if (share == 1) {
+  private static double sigma(double fraction) {
+    if (fraction == 1) {
       return Double.POSITIVE_INFINITY;
     }
-    double x = share;
+    double x = fraction;
     double y = 1;
     double z = x;
-    double before;
+    double previous;
     do {
       x *= x;
-      before = z;
+      previous = z;
       z += x * y;
       y += y;
-    } while (z != before);
+    } while (z != previous);
     return z;
   }
 
   /** The function tau of Ertl's paper, which corrects for saturated registers. */
-  private static double tau(double share) {
-    if (share == 0 || share == 1) {
+  private static double tau(double fraction) {
+    if (fraction == 0 || fraction == 1) {
       return 0;
     }
-    double x = share;
+    double x = fraction;
     double y = 1;
     double z = 1 - x;
-    double before;
+    double previous;
     do {
       x = Math.sqrt(x);
-      before = z;
+      previous = z;
       y *= 0.5;
       z -= (1 - x) * (1 - x) * y;
-    } while (z != before);
+    } while (z != previous);
     return z / 3;
   }
 

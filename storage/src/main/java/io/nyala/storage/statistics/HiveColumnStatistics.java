@@ -205,8 +205,8 @@ public final class HiveColumnStatistics {
    * TIMESTAMP.
    */
   public static ColumnStatisticsObj toHive(Column column, ColumnSummary summary) {
-    boolean instant = column.type().kind() == TypeKind.TIMESTAMPLOCALTZ;
-    DataType known = instant ? DataType.TIMESTAMP : column.type();
+    boolean isLocalTimeZone = column.type().kind() == TypeKind.TIMESTAMPLOCALTZ;
+    DataType known = isLocalTimeZone ? DataType.TIMESTAMP : column.type();
     return new ColumnStatisticsObj(column.name(), known.hiveName(), toHiveData(known, summary));
   }
 

@@ -117,12 +117,12 @@ public final class QuantileSketch {
     float[] items = levels[level];
     int size = sizes[level];
     Arrays.sort(items, 0, size);
-    int left = size & 1; // if the number of items is odd, the smallest one stays
+    int keptItems = size & 1; // if the number of items is odd, the smallest one stays
     // One step of a 64-bit linear congruential generator.
     randomState = randomState * 6_364_136_223_846_793_005L + 1_442_695_040_888_963_407L;
-    int first = left + (int) (randomState >>> 63);
-    sizes[level] = left;
-    retainedItems -= size - left;
+    int first = keptItems + (int) (randomState >>> 63);
+    sizes[level] = keptItems;
+    retainedItems -= size - keptItems;
     for (int i = first; i < size; i += 2) {
       append(level + 1, items[i]);
     }
@@ -179,12 +179,12 @@ public final class QuantileSketch {
     double[] quantiles = new double[parts + 1];
     quantiles[0] = minimum;
     quantiles[parts] = maximum;
-    long seen = 0;
+    long cumulativeWeight = 0;
     int next = 1;
     for (long item : items) {
-      seen += 1L << (item & 0x3f);
-      while (next < parts && seen >= (double) next * count / parts) {
-        quantiles[next++] = value(item);
+      cumulativeWeight += 1L << (item & 0x3f);
+      while (next < parts && cumulativeWeight >= (double) next * count / parts) {
+        quantiles[next++] = valueOfItem(item);
       }
     }
     return quantiles;
@@ -207,7 +207,7 @@ public final class QuantileSketch {
     return items;
   }
 
-  private static double value(long item) {
+  private static double valueOfItem(long item) {
     int bits = (int) (item >> 6);
     return Float.intBitsToFloat(bits ^ ((bits >> 31) & Integer.MAX_VALUE));
   }

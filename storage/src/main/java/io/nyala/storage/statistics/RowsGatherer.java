@@ -29,35 +29,35 @@ final class RowsGatherer {
   }
 
   /**
-   * Adds rows. The first {@code count} elements of {@code numbers} are their positions in the
+   * Adds rows. The first {@code count} elements of {@code rowNumbers} are their positions in the
    * batch.
    *
    * @param positions scratch array with at least {@code count} elements
    */
-  void add(RowColumn[] batch, int[] numbers, int count, int[] positions) {
+  void add(RowColumn[] batch, int[] rowNumbers, int count, int[] positions) {
     rows += count;
     for (int i = 0; i < gatherers.size(); i++) {
       ColumnGatherer gatherer = gatherers.get(i);
       if (gatherer != null) {
         FlatVector values = batch[i].values();
-        int present = collectNonNullPositions(batch[i], numbers, count, positions);
-        gatherer.add(values, positions, present);
+        int nonNullCount = collectNonNullPositions(batch[i], rowNumbers, count, positions);
+        gatherer.add(values, positions, nonNullCount);
       }
     }
   }
 
   /** Writes the positions of the values that are not NULL, and returns their number. */
   private static int collectNonNullPositions(
-      RowColumn column, int[] numbers, int count, int[] positions) {
+      RowColumn column, int[] rowNumbers, int count, int[] positions) {
     boolean[] nulls = column.values().nulls();
     int[] ids = column.ids();
-    int present = 0;
+    int nonNullCount = 0;
     for (int i = 0; i < count; i++) {
-      int position = ids == null ? numbers[i] : ids[numbers[i]];
-      positions[present] = position;
-      present += nulls == null || !nulls[position] ? 1 : 0;
+      int position = ids == null ? rowNumbers[i] : ids[rowNumbers[i]];
+      positions[nonNullCount] = position;
+      nonNullCount += nulls == null || !nulls[position] ? 1 : 0;
     }
-    return present;
+    return nonNullCount;
   }
 
   long rows() {

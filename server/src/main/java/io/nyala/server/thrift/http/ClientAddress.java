@@ -29,15 +29,15 @@ final class ClientAddress {
   /**
    * Returns the client's address as text; empty if a trusted proxy sent an invalid address.
    *
-   * @param connected the remote address of the TCP connection
-   * @param forwarded the values of all {@code X-Forwarded-For} headers, in their order
+   * @param peerAddress the remote address of the TCP connection
+   * @param forwardedFor the values of all {@code X-Forwarded-For} headers, in their order
    */
-  Optional<String> of(InetAddress connected, List<String> forwarded) {
+  Optional<String> of(InetAddress peerAddress, List<String> forwardedFor) {
     List<String> hops = new ArrayList<>();
-    for (String value : forwarded) {
+    for (String value : forwardedFor) {
       hops.addAll(List.of(value.split(",", -1)));
     }
-    InetAddress address = connected;
+    InetAddress address = peerAddress;
     for (int i = hops.size() - 1; i >= 0 && trustedProxies.includes(address); i--) {
       String hop = hops.get(i).strip();
       if (!IP_LITERAL.matcher(hop).matches()) {

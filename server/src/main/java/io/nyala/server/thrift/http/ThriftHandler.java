@@ -99,8 +99,8 @@ final class ThriftHandler extends Handler.Abstract {
    * acceptable.
    */
   private int statusBeforeAuthentication(Request request) {
-    String asked = Request.getPathInContext(request);
-    if (!asked.equals(path) && !asked.equals(path + "/")) {
+    String requestedPath = Request.getPathInContext(request);
+    if (!requestedPath.equals(path) && !requestedPath.equals(path + "/")) {
       return HttpStatus.NOT_FOUND_404;
     }
     if (!request.getMethod().equals("POST")) {

@@ -116,15 +116,15 @@ public final class WrittenSchema {
     for (Column column : columns) {
       try {
         String comment = column.comment().isEmpty() ? null : column.comment();
-        fields.add(field(column.name(), column.type(), comment));
+        fields.add(createField(column.name(), column.type(), comment));
       } catch (AvroRuntimeException e) {
         throw notWritableError(
             table, "Avro files cannot store column " + column.name() + ": " + e.getMessage());
       }
     }
-    boolean valid =
+    boolean hasValidAvroName =
         table.database().matches(AVRO_NAME_REGEX) && table.table().matches(AVRO_NAME_REGEX);
-    String name = valid ? table.database() + "." + table.table() : "baseRecord";
+    String name = hasValidAvroName ? table.database() + "." + table.table() : "baseRecord";
     try {
       return Schema.createRecord(
           properties.getOrDefault("avro.schema.name", name),
@@ -137,7 +137,7 @@ public final class WrittenSchema {
     }
   }
 
-  private Schema.Field field(String name, DataType type, @Nullable String comment) {
+  private Schema.Field createField(String name, DataType type, @Nullable String comment) {
     if (!name.matches(AVRO_NAME_REGEX)) {
       throw new AvroRuntimeException(
           "the name '" + name + "' must have only ASCII letters, _, and digits after the first");
@@ -152,12 +152,12 @@ public final class WrittenSchema {
       return branches.get(0);
     }
     for (DataType member : type instanceof UnionType union ? union.members() : List.of(type)) {
-      branches.add(schema(member));
+      branches.add(toAvroSchema(member));
     }
     return Schema.createUnion(branches);
   }
 
-  private Schema schema(DataType type) {
+  private Schema toAvroSchema(DataType type) {
     return switch (type.kind()) {
       case BOOLEAN -> Schema.create(Schema.Type.BOOLEAN);
       case TINYINT, SMALLINT, INT -> Schema.create(Schema.Type.INT);
@@ -200,7 +200,7 @@ public final class WrittenSchema {
   private Schema recordSchema(StructType type) {
     List<Schema.Field> fields = new ArrayList<>();
     for (StructType.Field field : type.fields()) {
-      fields.add(field(field.name(), field.type(), field.type().hiveName()));
+      fields.add(createField(field.name(), field.type(), field.type().hiveName()));
     }
     return Schema.createRecord("record_" + recordCount++, type.hiveName(), null, false, fields);
   }

@@ -16,29 +16,29 @@ final class Bits {
   /**
    * Reads bits into flags.
    *
-   * @param set value of the flag for a bit that is 1
+   * @param flagForOne value of the flag for a bit that is 1
    * @return number of bits that are 1
    */
-  int read(boolean[] target, int from, int count, boolean set) {
+  int read(boolean[] target, int from, int count, boolean flagForOne) {
     int at = from;
     int end = from + count;
     int ones = 0;
     while (bitsLeft > 0 && at < end) {
-      boolean one = (currentByte >> --bitsLeft & 1) != 0;
-      target[at++] = one == set;
-      ones += one ? 1 : 0;
+      boolean isOne = (currentByte >> --bitsLeft & 1) != 0;
+      target[at++] = isOne == flagForOne;
+      ones += isOne ? 1 : 0;
     }
-    int whole = (end - at) >>> 3;
-    if (whole > 0) {
-      load(whole);
-      for (int i = 0; i < whole; i++) {
-        int eight = scratch[i];
-        ones += Integer.bitCount(eight & 0xff);
-        if (eight == -1) {
-          Arrays.fill(target, at, at + 8, set);
+    int wholeBytes = (end - at) >>> 3;
+    if (wholeBytes > 0) {
+      load(wholeBytes);
+      for (int i = 0; i < wholeBytes; i++) {
+        int eightBits = scratch[i];
+        ones += Integer.bitCount(eightBits & 0xff);
+        if (eightBits == -1) {
+          Arrays.fill(target, at, at + 8, flagForOne);
         } else {
           for (int bit = 0; bit < 8; bit++) {
-            target[at + bit] = (eight >> (7 - bit) & 1) != 0 == set;
+            target[at + bit] = (eightBits >> (7 - bit) & 1) != 0 == flagForOne;
           }
         }
         at += 8;
@@ -49,9 +49,9 @@ final class Bits {
       currentByte = scratch[0];
       bitsLeft = 8;
       while (at < end) {
-        boolean one = (currentByte >> --bitsLeft & 1) != 0;
-        target[at++] = one == set;
-        ones += one ? 1 : 0;
+        boolean isOne = (currentByte >> --bitsLeft & 1) != 0;
+        target[at++] = isOne == flagForOne;
+        ones += isOne ? 1 : 0;
       }
     }
     return ones;

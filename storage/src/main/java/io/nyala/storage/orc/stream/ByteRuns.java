@@ -37,18 +37,18 @@ final class ByteRuns {
       if (valuesLeftInRun == 0) {
         nextRun();
       }
-      int here = Math.min(valuesLeftInRun, end - at);
+      int stepCount = Math.min(valuesLeftInRun, end - at);
       if (inRepeatedRun) {
         if (target != null) {
-          Arrays.fill(target, at, at + here, value);
+          Arrays.fill(target, at, at + stepCount, value);
         }
       } else if (target == null) {
-        window.skip(here);
+        window.skip(stepCount);
       } else {
-        window.copy(target, at, here);
+        window.copy(target, at, stepCount);
       }
-      valuesLeftInRun -= here;
-      at += here;
+      valuesLeftInRun -= stepCount;
+      at += stepCount;
     }
   }
 

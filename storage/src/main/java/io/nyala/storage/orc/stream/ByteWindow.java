@@ -81,11 +81,11 @@ final class ByteWindow {
   }
 
   /**
-   * Tries to make the next {@code wanted} bytes contiguous. If the stream has fewer bytes left,
+   * Tries to make the next {@code count} bytes contiguous. If the stream has fewer bytes left,
    * makes those contiguous and returns false.
    */
-  boolean fill(int wanted) {
-    while (limit - position < wanted) {
+  boolean fill(int count) {
+    while (limit - position < count) {
       if (!loadNextChunk()) {
         return false;
       }
@@ -95,12 +95,12 @@ final class ByteWindow {
 
   /** Skips bytes. */
   void skip(long count) {
-    long left = count;
+    long remainingBytes = count;
     while (true) {
-      int here = (int) Math.min(left, limit - position);
-      position += here;
-      left -= here;
-      if (left == 0) {
+      int stepBytes = (int) Math.min(remainingBytes, limit - position);
+      position += stepBytes;
+      remainingBytes -= stepBytes;
+      if (remainingBytes == 0) {
         return;
       }
       if (!loadNextChunk()) {
@@ -112,14 +112,14 @@ final class ByteWindow {
   /** Copies bytes to {@code target} and moves past them. */
   void copy(byte[] target, int from, int count) {
     int at = from;
-    int left = count;
+    int remainingBytes = count;
     while (true) {
-      int here = Math.min(left, limit - position);
-      System.arraycopy(data, position, target, at, here);
-      position += here;
-      at += here;
-      left -= here;
-      if (left == 0) {
+      int stepBytes = Math.min(remainingBytes, limit - position);
+      System.arraycopy(data, position, target, at, stepBytes);
+      position += stepBytes;
+      at += stepBytes;
+      remainingBytes -= stepBytes;
+      if (remainingBytes == 0) {
         return;
       }
       if (!loadNextChunk()) {
@@ -130,52 +130,56 @@ final class ByteWindow {
 
   /** Appends the next chunk to the unread bytes. Returns false at the end of the stream. */
   private boolean loadNextChunk() {
-    int left = limit - position;
-    if (left > MAX_CONTIGUOUS_BYTES) {
-      throw new IllegalStateException(left + " bytes are contiguous already");
+    int remainingBytes = limit - position;
+    if (remainingBytes > MAX_CONTIGUOUS_BYTES) {
+      throw new IllegalStateException(remainingBytes + " bytes are contiguous already");
     }
     while (nextChunkOffset < raw.length()) {
       RawStream.Part part = raw.partAtOrAfter(nextChunkOffset);
       if (part == null || !part.contains(nextChunkOffset)) {
         return false; // this part was not read, because no selected row group needs it
       }
-      long before = nextChunkOffset;
-      int more = decompressor == null ? loadPlain(part, left) : loadChunk(decompressor, part, left);
-      if (more > 0) {
+      long previousOffset = nextChunkOffset;
+      int loadedBytes =
+          decompressor == null
+              ? loadPlain(part, remainingBytes)
+              : loadChunk(decompressor, part, remainingBytes);
+      if (loadedBytes > 0) {
         return true;
       }
-      if (nextChunkOffset == before) {
+      if (nextChunkOffset == previousOffset) {
         return false;
       }
     }
     return false;
   }
 
-  private void compactAndReserve(int left, int room) {
-    int size = left + room + PADDING;
+  private void compactAndReserve(int remainingBytes, int additionalBytes) {
+    int size = remainingBytes + additionalBytes + PADDING;
     if (data.length < size) {
       byte[] larger = new byte[Math.max(size, (int) Math.min(maxBytes(chunkSize), 2L * size))];
-      System.arraycopy(data, position, larger, 0, left);
+      System.arraycopy(data, position, larger, 0, remainingBytes);
       data = larger;
     } else if (position > 0) {
-      System.arraycopy(data, position, data, 0, left);
+      System.arraycopy(data, position, data, 0, remainingBytes);
     }
     position = 0;
-    limit = left;
+    limit = remainingBytes;
   }
 
-  private int loadPlain(RawStream.Part part, int left) {
+  private int loadPlain(RawStream.Part part, int remainingBytes) {
     ByteBuffer bytes = part.bytes();
     int skipped = (int) (nextChunkOffset - part.offset());
     int count = Math.min(bytes.remaining() - skipped, chunkSize);
-    compactAndReserve(left, count);
+    compactAndReserve(remainingBytes, count);
     bytes.get(bytes.position() + skipped, data, limit, count);
     limit += count;
     nextChunkOffset += count;
     return count;
   }
 
-  private int loadChunk(ChunkDecompressor with, RawStream.Part part, int left) {
+  private int loadChunk(
+      ChunkDecompressor chunkDecompressor, RawStream.Part part, int remainingBytes) {
     ByteBuffer bytes = part.bytes();
     int at = bytes.position() + (int) (nextChunkOffset - part.offset());
     if (bytes.limit() - at < CHUNK_HEADER_BYTES) {
@@ -186,7 +190,7 @@ final class ByteWindow {
     int header =
         bytes.get(at) & 0xff | (bytes.get(at + 1) & 0xff) << 8 | (bytes.get(at + 2) & 0xff) << 16;
     int length = header >>> 1;
-    boolean original = (header & 1) != 0;
+    boolean isUncompressed = (header & 1) != 0;
     if (length > chunkSize) {
       throw new CorruptStreamException(
           "a compressed chunk of " + length + " bytes is longer than the file's chunks");
@@ -195,16 +199,16 @@ final class ByteWindow {
       return handleIncompleteChunk(part);
     }
     nextChunkOffset += CHUNK_HEADER_BYTES + length;
-    if (original) {
-      compactAndReserve(left, length);
+    if (isUncompressed) {
+      compactAndReserve(remainingBytes, length);
       bytes.get(at + CHUNK_HEADER_BYTES, data, limit, length);
       limit += length;
       return length;
     }
-    compactAndReserve(left, chunkSize);
+    compactAndReserve(remainingBytes, chunkSize);
     ByteBuffer chunk =
         bytes.duplicate().position(at + CHUNK_HEADER_BYTES).limit(at + CHUNK_HEADER_BYTES + length);
-    int produced = with.decompress(chunk, data, limit);
+    int produced = chunkDecompressor.decompress(chunk, data, limit);
     limit += produced;
     return produced;
   }

@@ -88,7 +88,7 @@ public interface ChunkDecompressor extends AutoCloseable {
   final class Codec implements ChunkDecompressor {
     private final CompressionCodec codec;
     private final int chunkSize;
-    private byte[] spare = new byte[0];
+    private byte[] scratch = new byte[0];
 
     Codec(CompressionCodec codec, int chunkSize) {
       this.codec = codec;
@@ -97,12 +97,12 @@ public interface ChunkDecompressor extends AutoCloseable {
 
     @Override
     public int decompress(ByteBuffer chunk, byte[] target, int at) {
-      if (at > 0 && spare.length == 0) {
-        spare = new byte[chunkSize];
+      if (at > 0 && scratch.length == 0) {
+        scratch = new byte[chunkSize];
       }
       // Always decompresses to offset 0 of an array, because some of orc-core's codecs miscalculate
       // the available space for other offsets.
-      byte[] into = at > 0 ? spare : target;
+      byte[] into = at > 0 ? scratch : target;
       ByteBuffer out = ByteBuffer.wrap(into, 0, chunkSize);
       try {
         codec.decompress(chunk, out);

@@ -37,28 +37,30 @@ final class ColumnValues {
    *
    * @param nonNullCount number of positions whose parent has a value. Only these have an entry in
    *     the column, which may be NULL
-   * @param absent true at the other positions, which become NULL; {@code null} if there are none
+   * @param parentNulls true at the other positions, which become NULL; {@code null} if there are
+   *     none
    */
-  Vector read(int count, int nonNullCount, boolean @Nullable [] absent) {
+  Vector read(int count, int nonNullCount, boolean @Nullable [] parentNulls) {
     Bits bits = presentBits;
     if (bits == null) {
-      return values.read(count, nonNullCount, absent);
+      return values.read(count, nonNullCount, parentNulls);
     }
     boolean[] nulls = new boolean[nonNullCount];
     int left = bits.read(nulls, 0, nonNullCount, false);
-    if (absent == null) {
+    if (parentNulls == null) {
       return values.read(count, left, left == nonNullCount ? null : nulls);
     }
-    return values.read(count, left, left == nonNullCount ? absent : mergeNulls(absent, nulls));
+    return values.read(
+        count, left, left == nonNullCount ? parentNulls : mergeNulls(parentNulls, nulls));
   }
 
-  private static boolean[] mergeNulls(boolean[] absent, boolean[] nulls) {
-    boolean[] both = new boolean[absent.length];
+  private static boolean[] mergeNulls(boolean[] parentNulls, boolean[] nulls) {
+    boolean[] merged = new boolean[parentNulls.length];
     int at = 0;
-    for (int i = 0; i < both.length; i++) {
-      both[i] = absent[i] || nulls[at++];
+    for (int i = 0; i < merged.length; i++) {
+      merged[i] = parentNulls[i] || nulls[at++];
     }
-    return both;
+    return merged;
   }
 
   /** Returns whether reading few of many values is cheaper than reading all of them. */
@@ -69,17 +71,17 @@ final class ColumnValues {
   /**
    * Decodes some of the next {@code count} values. Supported only if {@link #isSelective} is true.
    *
-   * @param rows ascending positions, of which the first {@code wanted} are read
-   * @return a vector of {@code wanted} positions
+   * @param rows ascending positions, of which the first {@code selectedCount} are read
+   * @return a vector of {@code selectedCount} positions
    */
-  Vector read(int count, int[] rows, int wanted) {
+  Vector read(int count, int[] rows, int selectedCount) {
     Bits bits = presentBits;
     boolean[] nulls = null;
     if (bits != null) {
       nulls = new boolean[count];
       bits.read(nulls, 0, count, false);
     }
-    return values.read(count, nulls, rows, wanted);
+    return values.read(count, nulls, rows, selectedCount);
   }
 
   void skip(long count) {
@@ -87,9 +89,9 @@ final class ColumnValues {
     boolean[] flags = new boolean[bits == null ? 0 : (int) Math.min(count, SKIP_BATCH_SIZE)];
     long left = count;
     while (left > 0) {
-      int here = (int) Math.min(left, SKIP_BATCH_SIZE);
-      values.skip(bits == null ? here : bits.read(flags, 0, here, true));
-      left -= here;
+      int stepCount = (int) Math.min(left, SKIP_BATCH_SIZE);
+      values.skip(bits == null ? stepCount : bits.read(flags, 0, stepCount, true));
+      left -= stepCount;
     }
   }
 

@@ -42,64 +42,65 @@ final class DecimalDecoder implements ValueDecoder {
 
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-    int usual = scales.skipRepeated(scale, nonNullCount);
-    boolean mixed = usual < nonNullCount && readScales(usual, nonNullCount);
+    int leadingWithTypeScale = scales.skipRepeated(scale, nonNullCount);
+    boolean hasOtherScales =
+        leadingWithTypeScale < nonNullCount && readScales(leadingWithTypeScale, nonNullCount);
     return precision <= MAX_DIGITS
-        ? read64BitDecimals(count, nonNullCount, nulls, mixed)
-        : read128BitDecimals(count, nonNullCount, nulls, mixed);
+        ? read64BitDecimals(count, nonNullCount, nulls, hasOtherScales)
+        : read128BitDecimals(count, nonNullCount, nulls, hasOtherScales);
   }
 
   /**
    * Reads the scales of values. Returns whether one of them differs from the type's scale.
    *
-   * @param usual number of leading values that are known to have the type's scale
+   * @param leadingWithTypeScale number of leading values that are known to have the type's scale
    */
-  private boolean readScales(int usual, int nonNullCount) {
+  private boolean readScales(int leadingWithTypeScale, int nonNullCount) {
     if (scaleBuffer.length < nonNullCount) {
       scaleBuffer = new long[nonNullCount];
     }
-    Arrays.fill(scaleBuffer, 0, usual, scale);
-    scales.read(scaleBuffer, usual, nonNullCount - usual);
+    Arrays.fill(scaleBuffer, 0, leadingWithTypeScale, scale);
+    scales.read(scaleBuffer, leadingWithTypeScale, nonNullCount - leadingWithTypeScale);
     long differing = 0;
-    for (int i = usual; i < nonNullCount; i++) {
+    for (int i = leadingWithTypeScale; i < nonNullCount; i++) {
       differing |= scaleBuffer[i] ^ scale;
     }
     return differing != 0;
   }
 
   private int missingScaleDigits(int row) {
-    long missing = scale - scaleBuffer[row];
-    if (Math.abs(missing) > 38 + scale) {
+    long missingDigits = scale - scaleBuffer[row];
+    if (Math.abs(missingDigits) > 38 + scale) {
       throw new CorruptStreamException(
           "a decimal has the scale " + scaleBuffer[row] + ", but its type has " + scale);
     }
-    return (int) missing;
+    return (int) missingDigits;
   }
 
   private Vector read64BitDecimals(
-      int count, int nonNullCount, boolean @Nullable [] nulls, boolean mixed) {
+      int count, int nonNullCount, boolean @Nullable [] nulls, boolean hasOtherScales) {
     long[] values = new long[count];
     int at = 0;
     while (at < nonNullCount) {
       window.fill(MAX_BYTES);
       // Decodes without bounds checks as many numbers as are guaranteed to end inside the window.
       // Near the end of the window, numbers are decoded one by one with bounds checks.
-      int sure = (window.limit - window.position) / MAX_BYTES;
-      if (sure == 0) {
+      int safeCount = (window.limit - window.position) / MAX_BYTES;
+      if (safeCount == 0) {
         values[at++] = readVarintChecked();
         continue;
       }
-      at = readVarints(values, at, Math.min(nonNullCount, at + sure));
+      at = readVarints(values, at, Math.min(nonNullCount, at + safeCount));
     }
-    if (mixed) {
+    if (hasOtherScales) {
       for (int i = 0; i < nonNullCount; i++) {
-        int missing = missingScaleDigits(i);
-        if (missing < 0) {
-          values[i] = round(BigInteger.valueOf(values[i]), -missing).longValue();
-        } else if (missing > MAX_DIGITS) {
+        int missingDigits = missingScaleDigits(i);
+        if (missingDigits < 0) {
+          values[i] = round(BigInteger.valueOf(values[i]), -missingDigits).longValue();
+        } else if (missingDigits > MAX_DIGITS) {
           values[i] = requireZero(values[i]);
         } else {
-          values[i] *= POWERS_OF_TEN[missing];
+          values[i] *= POWERS_OF_TEN[missingDigits];
         }
       }
     }
@@ -113,38 +114,38 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int wanted) {
-    int usual = scales.skipRepeated(scale, count);
-    long[] values = new long[wanted];
-    if (usual < count && readScales(usual, count)) {
+  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
+    int leadingWithTypeScale = scales.skipRepeated(scale, count);
+    long[] values = new long[selectedCount];
+    if (leadingWithTypeScale < count && readScales(leadingWithTypeScale, count)) {
       long[] all = ((LongVector) read64BitDecimals(count, count, null, true)).values();
-      for (int i = 0; i < wanted; i++) {
+      for (int i = 0; i < selectedCount; i++) {
         values[i] = all[rows[i]];
       }
-      return new LongVector(wanted, null, values);
+      return new LongVector(selectedCount, null, values);
     }
     int next = 0;
-    for (int i = 0; i < wanted; i++) {
+    for (int i = 0; i < selectedCount; i++) {
       skipNumbers(rows[i] - next);
       values[i] = readVarint();
       next = rows[i] + 1;
     }
     skipNumbers(count - next);
-    return new LongVector(wanted, null, values);
+    return new LongVector(selectedCount, null, values);
   }
 
   private long readVarint() {
     if (!window.fill(MAX_BYTES)) {
       return readVarintChecked();
     }
-    long eight = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(window.data, window.position);
-    long ends = ~eight & CONTINUATION_BITS;
-    if (ends == 0) {
-      return readLongVarint(eight);
+    long eightBytes = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(window.data, window.position);
+    long endBits = ~eightBytes & CONTINUATION_BITS;
+    if (endBits == 0) {
+      return readLongVarint(eightBytes);
     }
-    int bits = Long.numberOfTrailingZeros(ends) + 1;
+    int bits = Long.numberOfTrailingZeros(endBits) + 1;
     window.position += bits >>> 3;
-    return IntegerRuns.decodeZigzag(joinSevenBitGroups(eight & -1L >>> (Long.SIZE - bits)));
+    return IntegerRuns.decodeZigzag(joinSevenBitGroups(eightBytes & -1L >>> (Long.SIZE - bits)));
   }
 
   /** Skips varints by counting the bytes without a continuation bit, eight bytes at a time. */
@@ -156,16 +157,17 @@ final class DecimalDecoder implements ValueDecoder {
       int position = window.position;
       int limit = window.limit;
       while (left > 0 && position + Long.BYTES <= limit) {
-        long ends = ~(long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position) & CONTINUATION_BITS;
-        int here = Long.bitCount(ends);
-        if (here < left) {
-          left -= here;
+        long endBits =
+            ~(long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position) & CONTINUATION_BITS;
+        int endCount = Long.bitCount(endBits);
+        if (endCount < left) {
+          left -= endCount;
           position += Long.BYTES;
         } else {
           for (; left > 1; left--) {
-            ends &= ends - 1;
+            endBits &= endBits - 1;
           }
-          position += (Long.numberOfTrailingZeros(ends) + 1) >>> 3;
+          position += (Long.numberOfTrailingZeros(endBits) + 1) >>> 3;
           left = 0;
         }
       }
@@ -186,28 +188,29 @@ final class DecimalDecoder implements ValueDecoder {
     int position = window.position;
     int at = from;
     while (at < end) {
-      long eight = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position);
-      long ends = ~eight & CONTINUATION_BITS;
-      if (ends == 0) {
+      long eightBytes = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, position);
+      long endBits = ~eightBytes & CONTINUATION_BITS;
+      if (endBits == 0) {
         window.position = position;
-        values[at++] = readLongVarint(eight);
+        values[at++] = readLongVarint(eightBytes);
         position = window.position;
-      } else if (ends == CONTINUATION_BITS && end - at >= Long.BYTES) {
+      } else if (endBits == CONTINUATION_BITS && end - at >= Long.BYTES) {
         for (int i = 0; i < Long.BYTES; i++) {
-          values[at + i] = IntegerRuns.decodeZigzag(eight >>> (Byte.SIZE * i) & 0x7f);
+          values[at + i] = IntegerRuns.decodeZigzag(eightBytes >>> (Byte.SIZE * i) & 0x7f);
         }
         at += Long.BYTES;
         position += Long.BYTES;
       } else {
         int start = 0; // Number of bits of this word that are already decoded.
         do {
-          int next = Long.numberOfTrailingZeros(ends) + 1;
-          int above = Long.SIZE - next;
+          int next = Long.numberOfTrailingZeros(endBits) + 1;
+          int unusedHighBits = Long.SIZE - next;
           values[at++] =
-              IntegerRuns.decodeZigzag(joinSevenBitGroups(eight << above >>> (above + start)));
+              IntegerRuns.decodeZigzag(
+                  joinSevenBitGroups(eightBytes << unusedHighBits >>> (unusedHighBits + start)));
           start = next;
-          ends &= ends - 1;
-        } while (ends != 0 && at < end);
+          endBits &= endBits - 1;
+        } while (endBits != 0 && at < end);
         position += start >>> 3;
       }
     }
@@ -216,17 +219,17 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   /** Decodes a number that is longer than eight bytes. */
-  private long readLongVarint(long eight) {
-    long value = joinSevenBitGroups(eight);
+  private long readLongVarint(long eightBytes) {
+    long value = joinSevenBitGroups(eightBytes);
     int position = window.position + Long.BYTES;
     int shift = 56;
-    long more;
+    long nextByte;
     do {
-      more = window.data[position++];
-      value |= (more & 0x7f) << shift;
+      nextByte = window.data[position++];
+      value |= (nextByte & 0x7f) << shift;
       shift += 7;
-    } while (more < 0 && shift < 70);
-    if (more < 0) {
+    } while (nextByte < 0 && shift < 70);
+    if (nextByte < 0) {
       throw new CorruptStreamException("a decimal has more digits than its type");
     }
     window.position = position;
@@ -267,25 +270,25 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   private Vector read128BitDecimals(
-      int count, int nonNullCount, boolean @Nullable [] nulls, boolean mixed) {
+      int count, int nonNullCount, boolean @Nullable [] nulls, boolean hasOtherScales) {
     long[] high = new long[count];
     long[] low = new long[count];
     for (int i = 0; i < nonNullCount; i++) {
       window.fill(MAX_BYTES);
       read128BitVarint(high, low, i);
-      int missing = mixed ? missingScaleDigits(i) : 0;
-      if (missing < 0) {
+      int missingDigits = hasOtherScales ? missingScaleDigits(i) : 0;
+      if (missingDigits < 0) {
         BigInteger value = BigInteger.valueOf(high[i]).shiftLeft(Long.SIZE).add(unsigned(low[i]));
-        BigInteger rounded = round(value, -missing);
+        BigInteger rounded = round(value, -missingDigits);
         high[i] = rounded.shiftRight(Long.SIZE).longValue();
         low[i] = rounded.longValue();
       }
-      while (missing > 0) {
-        int step = Math.min(missing, MAX_DIGITS);
+      while (missingDigits > 0) {
+        int step = Math.min(missingDigits, MAX_DIGITS);
         long factor = POWERS_OF_TEN[step];
         high[i] = high[i] * factor + unsignedMultiplyHigh(low[i], factor);
         low[i] *= factor;
-        missing -= step;
+        missingDigits -= step;
       }
     }
     NullExpansion.expandLongs(high, count, nonNullCount, nulls);
@@ -306,14 +309,14 @@ final class DecimalDecoder implements ValueDecoder {
     long top = 0;
     for (int shift = 0; shift < 133; shift += 7) {
       long bits = nextByte();
-      long seven = bits & 0x7f;
+      long sevenBits = bits & 0x7f;
       if (shift < Long.SIZE) {
-        bottom |= seven << shift;
+        bottom |= sevenBits << shift;
         if (shift > Long.SIZE - 7) {
-          top |= seven >>> (Long.SIZE - shift);
+          top |= sevenBits >>> (Long.SIZE - shift);
         }
       } else {
-        top |= seven << (shift - Long.SIZE);
+        top |= sevenBits << (shift - Long.SIZE);
       }
       if (bits >= 0) {
         long sign = -(bottom & 1);

@@ -57,14 +57,15 @@ final class DictionaryBytes implements ValueDecoder {
       long[] block = new long[4096];
       long total = 0;
       for (int from = 0; from < size; from += block.length) {
-        int here = Math.min(block.length, size - from);
-        if (from + here + 1 > starts.length) {
-          int larger = (int) Math.min(size + 1L, Math.max(2L * starts.length, from + here + 1L));
-          starts = Arrays.copyOf(starts, larger);
-          lengths = Arrays.copyOf(lengths, larger);
+        int blockCount = Math.min(block.length, size - from);
+        if (from + blockCount + 1 > starts.length) {
+          int newCapacity =
+              (int) Math.min(size + 1L, Math.max(2L * starts.length, from + blockCount + 1L));
+          starts = Arrays.copyOf(starts, newCapacity);
+          lengths = Arrays.copyOf(lengths, newCapacity);
         }
-        sizes.read(block, 0, here);
-        for (int i = 0; i < here; i++) {
+        sizes.read(block, 0, blockCount);
+        for (int i = 0; i < blockCount; i++) {
           starts[from + i] = (int) total;
           lengths[from + i] = (int) block[i];
           total += block[i];
@@ -105,11 +106,11 @@ final class DictionaryBytes implements ValueDecoder {
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int wanted) {
+  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
     Entries dictionary = entries();
     readCodes(count);
-    int[] ids = new int[wanted];
-    for (int i = 0; i < wanted; i++) {
+    int[] ids = new int[selectedCount];
+    for (int i = 0; i < selectedCount; i++) {
       ids[i] = checkedId(codeBuffer[rows[i]], dictionary.size());
     }
     return dictionary.isSmall()
@@ -155,15 +156,15 @@ final class DictionaryBytes implements ValueDecoder {
     BytesVector flat = nulls == null ? dictionaryWithoutNull : dictionaryWithNull;
     if (flat == null) {
       int size = dictionary.size();
-      boolean[] atEnd = null;
+      boolean[] entryNulls = null;
       if (nulls != null) {
-        atEnd = new boolean[size + 1];
-        atEnd[size] = true;
+        entryNulls = new boolean[size + 1];
+        entryNulls[size] = true;
         size++;
       }
       flat =
           new BytesVector(
-              size, atEnd, dictionary.data(), dictionary.starts(), dictionary.lengths());
+              size, entryNulls, dictionary.data(), dictionary.starts(), dictionary.lengths());
       if (nulls == null) {
         dictionaryWithoutNull = flat;
       } else {

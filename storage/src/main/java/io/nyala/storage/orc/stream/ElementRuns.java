@@ -57,30 +57,32 @@ final class ElementRuns {
    * Decodes the selected elements and skips the others. The lengths of lists may be wrong in a
    * damaged file, so large numbers of elements are decoded and charged piece by piece.
    *
-   * @param all number of elements in the batch
+   * @param totalElements number of elements in the batch
    */
-  Vector read(ColumnValues elements, int all, MemoryContext memory) {
+  Vector read(ColumnValues elements, int totalElements, MemoryContext memory) {
     List<Vector> pieces = new ArrayList<>(runs.size());
-    int passed = 0;
-    long charged = 0;
+    int consumed = 0;
+    long chargedBytes = 0;
     try {
       for (ElementRun run : runs) {
-        elements.skip(run.from - passed);
-        for (passed = run.from; passed < run.end; passed += pieces.get(pieces.size() - 1).size()) {
-          Vector piece = elements.read(Math.min(run.end - passed, MAX_PREALLOCATED_ELEMENTS));
+        elements.skip(run.from - consumed);
+        for (consumed = run.from;
+            consumed < run.end;
+            consumed += pieces.get(pieces.size() - 1).size()) {
+          Vector piece = elements.read(Math.min(run.end - consumed, MAX_PREALLOCATED_ELEMENTS));
           pieces.add(piece);
           if (piece.size() == MAX_PREALLOCATED_ELEMENTS) {
             // Reserves memory for the piece and for its copy in the joined vector.
             long bytes = 2 * piece.retainedBytes();
             memory.reserve(bytes);
-            charged += bytes;
+            chargedBytes += bytes;
           }
         }
       }
-      elements.skip(all - passed);
+      elements.skip(totalElements - consumed);
       return pieces.isEmpty() ? elements.read(0) : VectorPieces.join(pieces);
     } finally {
-      memory.release(charged);
+      memory.release(chargedBytes);
     }
   }
 }

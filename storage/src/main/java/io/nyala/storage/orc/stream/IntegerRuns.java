@@ -73,9 +73,9 @@ abstract class IntegerRuns {
       if (pendingRepeats == 0 || repeatedValue != value) {
         return skipped;
       }
-      int here = Math.min(pendingRepeats, count - skipped);
-      pendingRepeats -= here;
-      skipped += here;
+      int stepCount = Math.min(pendingRepeats, count - skipped);
+      pendingRepeats -= stepCount;
+      skipped += stepCount;
     }
     return skipped;
   }
@@ -86,17 +86,17 @@ abstract class IntegerRuns {
     int end = from + count;
     while (at < end) {
       if (pendingRepeats > 0) {
-        int here = Math.min(pendingRepeats, end - at);
-        Arrays.fill(target, at, at + here, repeatedValue);
-        pendingRepeats -= here;
-        at += here;
+        int stepCount = Math.min(pendingRepeats, end - at);
+        Arrays.fill(target, at, at + stepCount, repeatedValue);
+        pendingRepeats -= stepCount;
+        at += stepCount;
         continue;
       }
       if (pendingFrom < pendingTo) {
-        int here = Math.min(pendingTo - pendingFrom, end - at);
-        System.arraycopy(pendingValues, pendingFrom, target, at, here);
-        pendingFrom += here;
-        at += here;
+        int stepCount = Math.min(pendingTo - pendingFrom, end - at);
+        System.arraycopy(pendingValues, pendingFrom, target, at, stepCount);
+        pendingFrom += stepCount;
+        at += stepCount;
         continue;
       }
       int reached = decodeSimpleRuns(target, at, end);
@@ -128,9 +128,9 @@ abstract class IntegerRuns {
     long left = count;
     while (left > 0) {
       if (pendingRepeats > 0) {
-        int here = (int) Math.min(pendingRepeats, left);
-        pendingRepeats -= here;
-        left -= here;
+        int stepCount = (int) Math.min(pendingRepeats, left);
+        pendingRepeats -= stepCount;
+        left -= stepCount;
         continue;
       }
       if (pendingFrom == pendingTo) {
@@ -143,9 +143,9 @@ abstract class IntegerRuns {
         pendingFrom = 0;
         pendingTo = length;
       }
-      int here = (int) Math.min(pendingTo - pendingFrom, left);
-      pendingFrom += here;
-      left -= here;
+      int stepCount = (int) Math.min(pendingTo - pendingFrom, left);
+      pendingFrom += stepCount;
+      left -= stepCount;
     }
   }
 

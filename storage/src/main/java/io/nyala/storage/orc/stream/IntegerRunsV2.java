@@ -36,24 +36,24 @@ final class IntegerRunsV2 extends IntegerRuns {
 
   @Override
   int peekLength() {
-    int first = window.data[window.position] & 0xff;
-    if (first >>> 6 == SHORT_REPEAT) {
-      return (first & 7) + MIN_REPEAT;
+    int headerByte = window.data[window.position] & 0xff;
+    if (headerByte >>> 6 == SHORT_REPEAT) {
+      return (headerByte & 7) + MIN_REPEAT;
     }
     if (window.limit - window.position < 2) {
       throw new CorruptStreamException("a run of integers is cut off");
     }
-    return ((first & 1) << 8 | window.data[window.position + 1] & 0xff) + 1;
+    return ((headerByte & 1) << 8 | window.data[window.position + 1] & 0xff) + 1;
   }
 
   @Override
   void decode(long[] target, int from, int length) {
-    int first = window.data[window.position++] & 0xff;
-    switch (first >>> 6) {
-      case SHORT_REPEAT -> decodeShortRepeat(first, target, from, length);
-      case DIRECT -> decodeDirect(first, target, from, length);
-      case PATCHED_BASE -> decodePatchedBase(first, target, from, length);
-      default -> decodeDelta(first, target, from, length);
+    int headerByte = window.data[window.position++] & 0xff;
+    switch (headerByte >>> 6) {
+      case SHORT_REPEAT -> decodeShortRepeat(headerByte, target, from, length);
+      case DIRECT -> decodeDirect(headerByte, target, from, length);
+      case PATCHED_BASE -> decodePatchedBase(headerByte, target, from, length);
+      default -> decodeDelta(headerByte, target, from, length);
     }
   }
 
@@ -64,14 +64,14 @@ final class IntegerRunsV2 extends IntegerRuns {
     int position = window.position;
     int at = from;
     while (position < limit) {
-      int first = data[position] & 0xff;
+      int headerByte = data[position] & 0xff;
       int length;
-      int behind;
-      if (first >>> 6 == SHORT_REPEAT) {
-        length = (first & 7) + MIN_REPEAT;
-        int bits = ((first >>> 3 & 7) + 1) * Byte.SIZE;
-        behind = position + 1 + bits / Byte.SIZE;
-        if (behind > limit || length > end - at) {
+      int runEnd;
+      if (headerByte >>> 6 == SHORT_REPEAT) {
+        length = (headerByte & 7) + MIN_REPEAT;
+        int bits = ((headerByte >>> 3 & 7) + 1) * Byte.SIZE;
+        runEnd = position + 1 + bits / Byte.SIZE;
+        if (runEnd > limit || length > end - at) {
           break;
         }
         long value =
@@ -81,25 +81,25 @@ final class IntegerRunsV2 extends IntegerRuns {
           target[at + i] = value;
         }
       } else {
-        int width = BIT_WIDTHS[first >>> 1 & 31];
-        length = ((first & 1) << 8 | data[position + 1] & 0xff) + 1;
-        behind = position + 2 + ((length * width + 7) >>> 3);
-        if (first >>> 6 != DIRECT
+        int width = BIT_WIDTHS[headerByte >>> 1 & 31];
+        length = ((headerByte & 1) << 8 | data[position + 1] & 0xff) + 1;
+        runEnd = position + 2 + ((length * width + 7) >>> 3);
+        if (headerByte >>> 6 != DIRECT
             || width > MAX_LOADED_WIDTH
-            || behind > limit
+            || runEnd > limit
             || length > end - at) {
           break;
         }
-        int right = Long.SIZE - width;
+        int unusedBits = Long.SIZE - width;
         int bit = (position + 2) << 3;
         for (int i = 0; i < length; i++) {
           long value =
-              ((long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3) << (bit & 7)) >>> right;
+              ((long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3) << (bit & 7)) >>> unusedBits;
           target[at + i] = signed ? decodeZigzag(value) : value;
           bit += width;
         }
       }
-      position = behind;
+      position = runEnd;
       at += length;
     }
     window.position = position;
@@ -110,15 +110,15 @@ final class IntegerRunsV2 extends IntegerRuns {
   @Override
   int readRepeatedRun() {
     int start = window.position;
-    int first = window.data[start] & 0xff;
+    int headerByte = window.data[start] & 0xff;
     int length = peekLength();
-    if (first >>> 6 == SHORT_REPEAT) {
+    if (headerByte >>> 6 == SHORT_REPEAT) {
       window.position++;
-      long value = readBigEndian((first >>> 3 & 7) + 1);
+      long value = readBigEndian((headerByte >>> 3 & 7) + 1);
       repeatedValue = signed ? decodeZigzag(value) : value;
       return length;
     }
-    if (first >>> 6 == DELTA && (first >>> 1 & 31) == 0) {
+    if (headerByte >>> 6 == DELTA && (headerByte >>> 1 & 31) == 0) {
       window.position += 2;
       long value = readVarint();
       if (readByte() == 0) {
@@ -130,14 +130,14 @@ final class IntegerRunsV2 extends IntegerRuns {
     return 0;
   }
 
-  private void decodeShortRepeat(int first, long[] target, int from, int length) {
-    long value = readBigEndian((first >>> 3 & 7) + 1);
+  private void decodeShortRepeat(int headerByte, long[] target, int from, int length) {
+    long value = readBigEndian((headerByte >>> 3 & 7) + 1);
     Arrays.fill(target, from, from + length, signed ? decodeZigzag(value) : value);
   }
 
-  private void decodeDirect(int first, long[] target, int from, int length) {
+  private void decodeDirect(int headerByte, long[] target, int from, int length) {
     window.position++; // the second byte of the header has the remaining bits of the length
-    unpack(target, from, length, BIT_WIDTHS[first >>> 1 & 31]);
+    unpack(target, from, length, BIT_WIDTHS[headerByte >>> 1 & 31]);
     if (signed) {
       for (int i = from; i < from + length; i++) {
         target[i] = decodeZigzag(target[i]);
@@ -145,11 +145,11 @@ final class IntegerRunsV2 extends IntegerRuns {
     }
   }
 
-  private void decodePatchedBase(int first, long[] target, int from, int length) {
+  private void decodePatchedBase(int headerByte, long[] target, int from, int length) {
     window.position++;
     int third = readByte();
     int fourth = readByte();
-    int width = BIT_WIDTHS[first >>> 1 & 31];
+    int width = BIT_WIDTHS[headerByte >>> 1 & 31];
     int baseBytes = (third >>> 5) + 1;
     int patchWidth = BIT_WIDTHS[third & 31];
     int gapWidth = (fourth >>> 5) + 1;
@@ -181,14 +181,14 @@ final class IntegerRunsV2 extends IntegerRuns {
     }
   }
 
-  private void decodeDelta(int first, long[] target, int from, int length) {
+  private void decodeDelta(int headerByte, long[] target, int from, int length) {
     window.position++;
-    int code = first >>> 1 & 31;
+    int widthCode = headerByte >>> 1 & 31;
     long value = readVarint();
     value = signed ? decodeZigzag(value) : value;
     long step = decodeZigzag(readVarint());
     target[from] = value;
-    if (code == 0) {
+    if (widthCode == 0) {
       for (int i = 1; i < length; i++) {
         value += step;
         target[from + i] = value;
@@ -200,7 +200,7 @@ final class IntegerRunsV2 extends IntegerRuns {
     }
     value += step;
     target[from + 1] = value;
-    unpack(target, from + 2, length - 2, BIT_WIDTHS[code]);
+    unpack(target, from + 2, length - 2, BIT_WIDTHS[widthCode]);
     if (step < 0) {
       for (int i = from + 2; i < from + length; i++) {
         value -= target[i];
@@ -246,11 +246,11 @@ final class IntegerRunsV2 extends IntegerRuns {
         target[from + i] = data[start + i] & 0xff;
       }
     } else if (width <= MAX_LOADED_WIDTH) {
-      int right = Long.SIZE - width;
+      int unusedBits = Long.SIZE - width;
       int bit = start << 3;
       for (int i = 0; i < count; i++) {
         target[from + i] =
-            ((long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3) << (bit & 7)) >>> right;
+            ((long) ByteWindow.BIG_ENDIAN_LONGS.get(data, bit >>> 3) << (bit & 7)) >>> unusedBits;
         bit += width;
       }
     } else {

@@ -21,13 +21,13 @@ public final class NullExpansion {
   }
 
   public static void expandInts(
-      int[] values, int count, int nonNullCount, boolean @Nullable [] nulls, int atNull) {
+      int[] values, int count, int nonNullCount, boolean @Nullable [] nulls, int valueForNull) {
     if (nulls == null) {
       return;
     }
     int from = nonNullCount;
     for (int row = count - 1; row >= 0; row--) {
-      values[row] = nulls[row] ? atNull : values[--from];
+      values[row] = nulls[row] ? valueForNull : values[--from];
     }
   }
 

@@ -95,23 +95,23 @@ final class NumberDecoders {
       int at = 0;
       while (at < nonNullCount) {
         window.require(width);
-        int here = Math.min((window.limit - window.position) / width, nonNullCount - at);
+        int stepCount = Math.min((window.limit - window.position) / width, nonNullCount - at);
         byte[] data = window.data;
         int from = window.position;
         if (width == Float.BYTES) {
-          for (int i = 0; i < here; i++) {
+          for (int i = 0; i < stepCount; i++) {
             values[at + i] =
                 Float.intBitsToFloat((int) ByteWindow.LITTLE_ENDIAN_INTS.get(data, from + 4 * i));
           }
         } else {
-          for (int i = 0; i < here; i++) {
+          for (int i = 0; i < stepCount; i++) {
             values[at + i] =
                 Double.longBitsToDouble(
                     (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(data, from + 8 * i));
           }
         }
-        window.position += here * width;
-        at += here;
+        window.position += stepCount * width;
+        at += stepCount;
       }
       NullExpansion.expandDoubles(values, count, nonNullCount, nulls);
       return new DoubleVector(count, nulls, values);

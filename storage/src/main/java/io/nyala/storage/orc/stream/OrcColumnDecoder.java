@@ -49,10 +49,10 @@ public final class OrcColumnDecoder implements ColumnRows {
   }
 
   @Override
-  public Vector read(long from, int count, int[] rows, int wanted) {
+  public Vector read(long from, int count, int[] rows, int selectedCount) {
     moveTo(from);
     row += count;
-    return values.read(count, rows, wanted);
+    return values.read(count, rows, selectedCount);
   }
 
   private void moveTo(long target) {

@@ -30,7 +30,7 @@ final class RangeValues implements ValueDecoder {
 
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-    int all = checkedElementCount(readLengths(nonNullCount));
+    int totalElements = checkedElementCount(readLengths(nonNullCount));
     int[] starts = new int[count];
     int[] sizes = new int[count];
     int start = 0;
@@ -44,8 +44,8 @@ final class RangeValues implements ValueDecoder {
       }
     }
     ElementRuns runs = new ElementRuns();
-    runs.add(0, all);
-    return buildVector(nulls, starts, sizes, runs.finish(), all);
+    runs.add(0, totalElements);
+    return buildVector(nulls, starts, sizes, runs.finish(), totalElements);
   }
 
   @Override
@@ -54,41 +54,46 @@ final class RangeValues implements ValueDecoder {
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int wanted) {
+  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
     int nonNullCount = count;
     for (int row = 0; nulls != null && row < count; row++) {
       nonNullCount -= nulls[row] ? 1 : 0;
     }
-    int all = checkedElementCount(readLengths(nonNullCount));
-    int[] starts = new int[wanted];
-    int[] sizes = new int[wanted];
-    boolean[] gone = nulls == null ? null : new boolean[wanted];
+    int totalElements = checkedElementCount(readLengths(nonNullCount));
+    int[] starts = new int[selectedCount];
+    int[] sizes = new int[selectedCount];
+    boolean[] selectedNulls = nulls == null ? null : new boolean[selectedCount];
     ElementRuns runs = new ElementRuns();
     int start = 0;
     int value = 0;
     int next = 0;
-    for (int row = 0; next < wanted; row++) {
+    for (int row = 0; next < selectedCount; row++) {
       boolean isNull = nulls != null && nulls[row];
       int length = isNull ? 0 : (int) lengthBuffer[value++];
       if (rows[next] == row) {
-        if (gone != null) {
-          gone[next] = isNull;
+        if (selectedNulls != null) {
+          selectedNulls[next] = isNull;
         }
         starts[next] = length == 0 ? 0 : runs.add(start, length);
         sizes[next++] = length;
       }
       start += length;
     }
-    return buildVector(gone, starts, sizes, runs.finish(), all);
+    return buildVector(selectedNulls, starts, sizes, runs.finish(), totalElements);
   }
 
   private Vector buildVector(
-      boolean @Nullable [] nulls, int[] starts, int[] sizes, ElementRuns runs, int all) {
-    Vector first = runs.read(elements.get(0), all, memory);
+      boolean @Nullable [] nulls, int[] starts, int[] sizes, ElementRuns runs, int totalElements) {
+    Vector first = runs.read(elements.get(0), totalElements, memory);
     return elements.size() == 1
         ? new ArrayVector(starts.length, nulls, starts, sizes, first)
         : new MapVector(
-            starts.length, nulls, starts, sizes, first, runs.read(elements.get(1), all, memory));
+            starts.length,
+            nulls,
+            starts,
+            sizes,
+            first,
+            runs.read(elements.get(1), totalElements, memory));
   }
 
   private long readLengths(int nonNullCount) {

@@ -101,12 +101,12 @@ public record StripeColumn(
 
   /** Returns the values of the child columns. Columns that are not read have only NULLs. */
   private List<ColumnValues> childValues(List<DataType> types) {
-    List<ColumnValues> below = new ArrayList<>(types.size());
+    List<ColumnValues> childValues = new ArrayList<>(types.size());
     for (int i = 0; i < types.size(); i++) {
       StripeColumn child = children.get(i);
-      below.add(child == null ? AbsentValues.of(types.get(i)) : child.newColumnValues());
+      childValues.add(child == null ? AbsentValues.of(types.get(i)) : child.newColumnValues());
     }
-    return below;
+    return childValues;
   }
 
   private ValueDecoder decoder(TypeDescription type) {
@@ -173,10 +173,14 @@ public record StripeColumn(
           new DirectBytes(openWindow(Kind.DATA), openIntegerRuns(Kind.LENGTH, false), trim);
       case DICTIONARY, DICTIONARY_V2 -> {
         int size = encoding.getDictionarySize();
-        long most = column.elementCount() < 0 ? rows : column.elementCount();
-        if (size < 0 || size > most && most != 0) {
+        long maxEntries = column.elementCount() < 0 ? rows : column.elementCount();
+        if (size < 0 || size > maxEntries && maxEntries != 0) {
           throw new CorruptStreamException(
-              "a dictionary has " + size + " entries, but the column has only " + most + " values");
+              "a dictionary has "
+                  + size
+                  + " entries, but the column has only "
+                  + maxEntries
+                  + " values");
         }
         yield new DictionaryBytes(
             openIntegerRuns(Kind.DATA, false),

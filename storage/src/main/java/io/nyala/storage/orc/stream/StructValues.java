@@ -22,16 +22,16 @@ record StructValues(List<ColumnValues> fields) implements ValueDecoder {
   }
 
   @Override
-  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int wanted) {
+  public Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
     return new StructVector(
-        wanted,
+        selectedCount,
         null,
         fields.stream()
             .map(
                 field ->
                     field.isSelective()
-                        ? field.read(count, rows, wanted)
-                        : LazyRowViews.select(field.read(count), rows, wanted))
+                        ? field.read(count, rows, selectedCount)
+                        : LazyRowViews.select(field.read(count), rows, selectedCount))
             .toList());
   }
 

@@ -14,22 +14,24 @@ import org.jspecify.annotations.Nullable;
 record UnionValues(ByteRuns tags, List<ColumnValues> members) implements ValueDecoder {
   @Override
   public Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-    byte[] read = new byte[nonNullCount];
-    int[] counts = readTags(read);
+    byte[] tagValues = new byte[nonNullCount];
+    int[] counts = readTags(tagValues);
     long[] values = new long[count];
     for (int i = 0; i < nonNullCount; i++) {
-      values[i] = read[i];
+      values[i] = tagValues[i];
     }
     NullExpansion.expandLongs(values, count, nonNullCount, nulls);
     List<Vector> parts = new ArrayList<>();
     parts.add(new LongVector(count, null, values));
     for (int member = 0; member < counts.length; member++) {
-      boolean[] others = new boolean[count];
+      boolean[] absentRows = new boolean[count];
       for (int row = 0; row < count; row++) {
-        others[row] = values[row] != member || nulls != null && nulls[row];
+        absentRows[row] = values[row] != member || nulls != null && nulls[row];
       }
       parts.add(
-          members.get(member).read(count, counts[member], counts[member] == count ? null : others));
+          members
+              .get(member)
+              .read(count, counts[member], counts[member] == count ? null : absentRows));
     }
     return new StructVector(count, nulls, parts);
   }

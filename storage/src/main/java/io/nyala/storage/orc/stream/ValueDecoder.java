@@ -29,10 +29,10 @@ interface ValueDecoder {
    * Decodes some of the next {@code count} rows.
    *
    * @param nulls marks the NULL rows; a null reference if there are none
-   * @param rows ascending positions, of which the first {@code wanted} are read
-   * @return a vector of {@code wanted} positions
+   * @param rows ascending positions, of which the first {@code selectedCount} are read
+   * @return a vector of {@code selectedCount} positions
    */
-  default Vector read(int count, boolean @Nullable [] nulls, int[] rows, int wanted) {
+  default Vector read(int count, boolean @Nullable [] nulls, int[] rows, int selectedCount) {
     throw new UnsupportedOperationException("This decoder does not support selective reads");
   }
 

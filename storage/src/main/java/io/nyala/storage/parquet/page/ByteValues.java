@@ -21,19 +21,21 @@ final class ByteValues {
     lengths = new int[capacity];
   }
 
-  /** Makes room for {@code more} bytes after the bytes that are already used. */
-  void reserve(long more) {
-    long wanted = usedBytes + more + PageCursor.PADDING;
-    if (wanted > Integer.MAX_VALUE - 64) {
+  /** Makes room for {@code additionalBytes} bytes after the bytes that are already used. */
+  void reserve(long additionalBytes) {
+    long requiredBytes = usedBytes + additionalBytes + PageCursor.PADDING;
+    if (requiredBytes > Integer.MAX_VALUE - 64) {
       throw new CorruptPageException(
           "the strings of one batch have "
-              + wanted
+              + requiredBytes
               + " bytes; set nyala.query.batch.size to a smaller value");
     }
-    if (wanted > data.length) {
+    if (requiredBytes > data.length) {
       int size =
-          usedBytes == 0 ? (int) wanted : (int) Math.min(1 << 30, Math.max(wanted, 2L * usedBytes));
-      data = Arrays.copyOf(data, Math.max(size, (int) wanted));
+          usedBytes == 0
+              ? (int) requiredBytes
+              : (int) Math.min(1 << 30, Math.max(requiredBytes, 2L * usedBytes));
+      data = Arrays.copyOf(data, Math.max(size, (int) requiredBytes));
     }
   }
 

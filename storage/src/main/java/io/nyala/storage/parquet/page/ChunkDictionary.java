@@ -63,12 +63,12 @@ final class ChunkDictionary {
 
   /** Checks that all entry numbers read from a page exist in the dictionary. */
   void checkIds(int[] ids, int count) {
-    int bad = 0;
+    int signBits = 0;
     for (int i = 0; i < count; i++) {
       // The result is negative if an id is negative or greater than size - 1.
-      bad |= ids[i] | size - 1 - ids[i];
+      signBits |= ids[i] | size - 1 - ids[i];
     }
-    if (bad < 0) {
+    if (signBits < 0) {
       throw new CorruptPageException(
           "a page refers to an entry beyond the " + size + " entries of its dictionary");
     }

@@ -56,21 +56,21 @@ final class CurrentPage {
    * @param number position of the page in the list
    */
   void open(List<DataPage> pages, int number) {
-    DeltaStrings.Prefixed before =
+    DeltaStrings.Prefixed previousPage =
         number == openPageIndex + 1 && values instanceof DeltaStrings.Prefixed last ? last : null;
     open(pages.get(number));
     openPageIndex = number;
     if (values instanceof DeltaStrings.Prefixed strings && strings.continuesPreviousPage()) {
-      strings.continueFrom(before == null ? lastStrings(pages, number) : before);
+      strings.continueFrom(previousPage == null ? lastStrings(pages, number) : previousPage);
     }
   }
 
   /** Returns the strings of the nearest earlier page that has any. */
   private DeltaStrings.Prefixed lastStrings(List<DataPage> pages, int number) {
     for (int i = number - 1; i >= 0; i--) {
-      CurrentPage before = new CurrentPage(shape, codec, dictionaryPage);
-      before.open(pages, i);
-      if (before.values instanceof DeltaStrings.Prefixed strings) {
+      CurrentPage previousPage = new CurrentPage(shape, codec, dictionaryPage);
+      previousPage.open(pages, i);
+      if (previousPage.values instanceof DeltaStrings.Prefixed strings) {
         return strings;
       }
     }
@@ -161,10 +161,10 @@ final class CurrentPage {
    *     vector
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
-    RunLengths numbers = dictionaryIds;
-    if (numbers != null) {
+    RunLengths idDecoder = dictionaryIds;
+    if (idDecoder != null) {
       return dictionary()
-          .vector(readDictionaryIds(numbers, count, nonNullCount, nulls), count, nulls != null);
+          .vector(readDictionaryIds(idDecoder, count, nonNullCount, nulls), count, nulls != null);
     }
     return shape.conversion().apply(decode(values(nonNullCount), count, nonNullCount, nulls));
   }
@@ -174,19 +174,19 @@ final class CurrentPage {
    * entry.
    */
   private int[] readDictionaryIds(
-      RunLengths numbers, int count, int nonNullCount, boolean @Nullable [] nulls) {
+      RunLengths idDecoder, int count, int nonNullCount, boolean @Nullable [] nulls) {
     ChunkDictionary entries = dictionary();
     int[] found = new int[count];
-    numbers.read(found, 0, nonNullCount);
+    idDecoder.read(found, 0, nonNullCount);
     entries.checkIds(found, nonNullCount);
     NullExpansion.expandInts(found, count, nonNullCount, nulls, entries.nullId());
     return found;
   }
 
   private PageValues values(int nonNullCount) {
-    PageValues present = values;
-    if (present != null) {
-      return present;
+    PageValues pageValues = values;
+    if (pageValues != null) {
+      return pageValues;
     }
     if (nonNullCount > 0) {
       throw new CorruptPageException("the page ends too early");
@@ -201,49 +201,52 @@ final class CurrentPage {
    * @param nonNullCount number of these positions that are not null
    * @param nulls marks the NULL positions; a null reference if there are none; not modified and not
    *     kept
-   * @param wanted the positions to read, ascending; the last one is {@code count - 1}
+   * @param selectedPositions the positions to read, ascending; the last one is {@code count - 1}
    */
-  Vector read(int count, int nonNullCount, boolean @Nullable [] nulls, int[] wanted) {
-    RunLengths numbers = dictionaryIds;
-    if (numbers != null) {
-      int[] all = readDictionaryIds(numbers, count, nonNullCount, nulls);
-      int[] some = new int[wanted.length];
-      for (int i = 0; i < some.length; i++) {
-        some[i] = all[wanted[i]];
+  Vector read(int count, int nonNullCount, boolean @Nullable [] nulls, int[] selectedPositions) {
+    RunLengths idDecoder = dictionaryIds;
+    if (idDecoder != null) {
+      int[] allIds = readDictionaryIds(idDecoder, count, nonNullCount, nulls);
+      int[] selectedIds = new int[selectedPositions.length];
+      for (int i = 0; i < selectedIds.length; i++) {
+        selectedIds[i] = allIds[selectedPositions[i]];
       }
-      return dictionary().vector(some, some.length, nulls != null);
+      return dictionary().vector(selectedIds, selectedIds.length, nulls != null);
     }
-    PageValues present = values(nonNullCount);
+    PageValues pageValues = values(nonNullCount);
     return switch (shape.type()) {
       case BINARY, FIXED_LEN_BYTE_ARRAY, INT96 ->
-          shape.conversion().apply(bytes(present, nulls, wanted));
+          shape.conversion().apply(readSelectedBytes(pageValues, nulls, selectedPositions));
       case BOOLEAN, INT32, INT64, FLOAT, DOUBLE ->
           SelectedValues.of(
-              shape.conversion().apply(decode(present, count, nonNullCount, nulls)),
-              wanted,
-              wanted.length);
+              shape.conversion().apply(decode(pageValues, count, nonNullCount, nulls)),
+              selectedPositions,
+              selectedPositions.length);
     };
   }
 
   /** Copies the bytes of the selected values only. */
-  private static BytesVector bytes(PageValues from, boolean @Nullable [] nulls, int[] wanted) {
-    ByteValues bytes = new ByteValues(wanted.length);
-    boolean[] absent = nulls == null ? null : new boolean[wanted.length];
-    int passed = 0;
-    for (int first = 0, next; first < wanted.length; first = next) {
+  private static BytesVector readSelectedBytes(
+      PageValues from, boolean @Nullable [] nulls, int[] selectedPositions) {
+    ByteValues bytes = new ByteValues(selectedPositions.length);
+    boolean[] absent = nulls == null ? null : new boolean[selectedPositions.length];
+    int consumed = 0;
+    for (int first = 0, next; first < selectedPositions.length; first = next) {
       next = first + 1;
-      while (next < wanted.length && wanted[next] == wanted[next - 1] + 1) {
+      while (next < selectedPositions.length
+          && selectedPositions[next] == selectedPositions[next - 1] + 1) {
         next++;
       }
-      int end = wanted[next - 1] + 1;
-      from.skip(countNonNull(nulls, passed, wanted[first]));
-      from.readBytes(bytes, countNonNull(nulls, wanted[first], end));
+      int end = selectedPositions[next - 1] + 1;
+      from.skip(countNonNull(nulls, consumed, selectedPositions[first]));
+      from.readBytes(bytes, countNonNull(nulls, selectedPositions[first], end));
       if (nulls != null) {
-        System.arraycopy(nulls, wanted[first], absent, first, next - first);
+        System.arraycopy(nulls, selectedPositions[first], absent, first, next - first);
       }
-      passed = end;
+      consumed = end;
     }
-    return bytes.toVector(wanted.length, bytes.count == wanted.length ? null : absent);
+    return bytes.toVector(
+        selectedPositions.length, bytes.count == selectedPositions.length ? null : absent);
   }
 
   private static int countNonNull(boolean @Nullable [] nulls, int from, int end) {
@@ -295,9 +298,9 @@ final class CurrentPage {
   }
 
   private ChunkDictionary dictionary() {
-    ChunkDictionary known = dictionary;
-    if (known != null) {
-      return known;
+    ChunkDictionary loadedDictionary = dictionary;
+    if (loadedDictionary != null) {
+      return loadedDictionary;
     }
     DataPage page = dictionaryPage;
     if (page == null) {
@@ -318,8 +321,9 @@ final class CurrentPage {
     boolean[] nulls = new boolean[size + 1];
     nulls[size] = true;
     PageValues entries = PageEncodings.plain(shape, new PageCursor(data, 0, length));
-    known = new ChunkDictionary(shape.conversion().apply(decode(entries, size + 1, size, nulls)));
-    dictionary = known;
-    return known;
+    loadedDictionary =
+        new ChunkDictionary(shape.conversion().apply(decode(entries, size + 1, size, nulls)));
+    dictionary = loadedDictionary;
+    return loadedDictionary;
   }
 }

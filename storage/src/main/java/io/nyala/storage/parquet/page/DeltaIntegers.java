@@ -29,18 +29,22 @@ final class DeltaIntegers extends PageValues {
   DeltaIntegers(PageCursor in, boolean int32) {
     this.in = in;
     this.int32 = int32;
-    int block = in.readVarint(MAX_BLOCK_SIZE, "the size of a block of differences");
-    int parts = in.readVarint(MAX_BLOCK_SIZE, "the number of parts of a block of differences");
-    if (block == 0 || parts == 0 || block % parts != 0 || block / parts % 8 != 0) {
+    int blockSize = in.readVarint(MAX_BLOCK_SIZE, "the size of a block of differences");
+    int miniblockCount =
+        in.readVarint(MAX_BLOCK_SIZE, "the number of parts of a block of differences");
+    if (blockSize == 0
+        || miniblockCount == 0
+        || blockSize % miniblockCount != 0
+        || blockSize / miniblockCount % 8 != 0) {
       throw new CorruptPageException(
-          "a block of " + block + " differences cannot have " + parts + " miniblocks");
+          "a block of " + blockSize + " differences cannot have " + miniblockCount + " miniblocks");
     }
     this.valueCount = in.readVarint(Integer.MAX_VALUE, "the number of values");
     this.previousValue = in.readZigzag();
     this.remainingValues = valueCount;
-    this.miniblockWidths = new int[parts];
-    this.deltas = new long[block / parts];
-    this.nextMiniblock = parts;
+    this.miniblockWidths = new int[miniblockCount];
+    this.deltas = new long[blockSize / miniblockCount];
+    this.nextMiniblock = miniblockCount;
     this.usedDeltas = deltas.length;
   }
 
@@ -64,16 +68,16 @@ final class DeltaIntegers extends PageValues {
       if (usedDeltas == deltas.length) {
         readMiniblock();
       }
-      int here = Math.min(count - at, deltas.length - usedDeltas);
+      int stepCount = Math.min(count - at, deltas.length - usedDeltas);
       long value = previousValue;
-      for (int i = 0; i < here; i++) {
+      for (int i = 0; i < stepCount; i++) {
         value += minDelta + deltas[usedDeltas + i];
         value = int32 ? (int) value : value;
         target[at + i] = value;
       }
       previousValue = value;
-      usedDeltas += here;
-      at += here;
+      usedDeltas += stepCount;
+      at += stepCount;
     }
   }
 

@@ -23,9 +23,9 @@ final class DeltaStrings {
     int[] lengths = new int[values.valueCount()];
     long[] piece = new long[Math.min(lengths.length, 1024)];
     for (int from = 0; from < lengths.length; from += piece.length) {
-      int here = Math.min(piece.length, lengths.length - from);
-      values.readLongs(piece, here);
-      for (int i = 0; i < here; i++) {
+      int stepCount = Math.min(piece.length, lengths.length - from);
+      values.readLongs(piece, stepCount);
+      for (int i = 0; i < stepCount; i++) {
         if (piece[i] < 0) {
           throw new CorruptPageException("a string has the invalid length " + piece[i]);
         }
@@ -50,7 +50,7 @@ final class DeltaStrings {
      * Returns the total length of the next {@code count} values, after checking that their bytes
      * exist.
      */
-    private int bytes(int count) {
+    private int totalLength(int count) {
       if (count > lengths.length - next) {
         throw new CorruptPageException("the page ends too early");
       }
@@ -64,7 +64,7 @@ final class DeltaStrings {
 
     @Override
     void readBytes(ByteValues target, int count) {
-      int total = bytes(count);
+      int total = totalLength(count);
       target.reserve(total);
       System.arraycopy(in.data, in.position, target.data, target.usedBytes, total);
       for (int i = 0; i < count; i++) {
@@ -77,7 +77,7 @@ final class DeltaStrings {
 
     @Override
     void skip(int count) {
-      in.position += bytes(count);
+      in.position += totalLength(count);
       next += count;
     }
   }
@@ -107,12 +107,12 @@ final class DeltaStrings {
     /**
      * Takes the last value of the previous page as the prefix source for this page's first value.
      *
-     * @param before strings of the page before; all of them are skipped
+     * @param previousPage strings of the page before; all of them are skipped
      */
-    void continueFrom(Prefixed before) {
-      before.skip(before.prefixLengths.length - before.next);
-      previous = before.previous;
-      previousLength = before.previousLength;
+    void continueFrom(Prefixed previousPage) {
+      previousPage.skip(previousPage.prefixLengths.length - previousPage.next);
+      previous = previousPage.previous;
+      previousLength = previousPage.previousLength;
     }
 
     @Override
@@ -154,8 +154,8 @@ final class DeltaStrings {
     @Override
     void skip(int count) {
       for (int rest = count; rest > 0; rest -= 1024) {
-        int here = Math.min(rest, 1024);
-        readBytes(new ByteValues(here), here);
+        int stepCount = Math.min(rest, 1024);
+        readBytes(new ByteValues(stepCount), stepCount);
       }
     }
   }

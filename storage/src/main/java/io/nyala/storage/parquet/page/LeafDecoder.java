@@ -80,18 +80,18 @@ public final class LeafDecoder {
 
   /** Reads whole rows and adds them to a batch. Without a batch, skips the rows. */
   private void readRows(int rows, @Nullable BatchParts into) {
-    int begun = 0;
+    int rowsStarted = 0;
     while (true) {
       if (entryPosition == definitionLevels.length && !openNext()) {
-        if (begun < rows) {
+        if (rowsStarted < rows) {
           throw new CorruptPageException("the pages have fewer rows than the row group");
         }
         return;
       }
       int first = entryPosition;
       while (entryPosition < definitionLevels.length
-          && (repetitionLevels[entryPosition] != 0 || begun < rows)) {
-        begun += repetitionLevels[entryPosition] == 0 ? 1 : 0;
+          && (repetitionLevels[entryPosition] != 0 || rowsStarted < rows)) {
+        rowsStarted += repetitionLevels[entryPosition] == 0 ? 1 : 0;
         entryPosition++;
       }
       if (entryPosition > first) {

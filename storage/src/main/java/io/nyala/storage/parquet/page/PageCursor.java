@@ -81,11 +81,11 @@ final class PageCursor {
   }
 
   /** Reads an unsigned LEB128 number that must not exceed {@code max}. */
-  int readVarint(int max, String what) {
+  int readVarint(int max, String description) {
     long value = readVarint();
     if (value < 0 || value > max) {
       throw new CorruptPageException(
-          "invalid value for " + what + ": " + Long.toUnsignedString(value));
+          "invalid value for " + description + ": " + Long.toUnsignedString(value));
     }
     return (int) value;
   }

@@ -23,8 +23,11 @@ abstract class PageValues {
 
   abstract void skip(int count);
 
-  private CorruptPageException unsupportedEncoding(String what) {
+  private CorruptPageException unsupportedEncoding(String valueKind) {
     return new CorruptPageException(
-        "the encoding of a page (" + getClass().getSimpleName() + ") does not support " + what);
+        "the encoding of a page ("
+            + getClass().getSimpleName()
+            + ") does not support "
+            + valueKind);
   }
 }

@@ -43,10 +43,10 @@ public final class ParquetColumnDecoder implements ColumnRows {
     long at = from;
     while (at < end) {
       moveTo(at);
-      int here = (int) (Math.min(end, pageEnd) - at);
-      pieces.add(readFromPage(here, null));
-      row += here;
-      at += here;
+      int stepCount = (int) (Math.min(end, pageEnd) - at);
+      pieces.add(readFromPage(stepCount, null));
+      row += stepCount;
+      at += stepCount;
     }
     return VectorPieces.join(pieces);
   }
@@ -66,23 +66,23 @@ public final class ParquetColumnDecoder implements ColumnRows {
   }
 
   @Override
-  public Vector read(long from, int count, int[] rows, int wanted) {
+  public Vector read(long from, int count, int[] rows, int selected) {
     requireAhead(from);
     List<Vector> pieces = new ArrayList<>(1);
     int next = 0;
-    while (next < wanted) {
+    while (next < selected) {
       moveTo(from + rows[next]);
       int first = next;
-      while (next < wanted && from + rows[next] < pageEnd) {
+      while (next < selected && from + rows[next] < pageEnd) {
         next++;
       }
       int[] positions = new int[next - first];
       for (int i = 0; i < positions.length; i++) {
         positions[i] = rows[first + i] - rows[first];
       }
-      int passed = positions[positions.length - 1] + 1;
-      pieces.add(readFromPage(passed, positions));
-      row += passed;
+      int consumedRows = positions[positions.length - 1] + 1;
+      pieces.add(readFromPage(consumedRows, positions));
+      row += consumedRows;
     }
     return VectorPieces.join(pieces);
   }
@@ -100,13 +100,13 @@ public final class ParquetColumnDecoder implements ColumnRows {
       page.open(pages, nextPage - 1);
       row = next.firstRow();
     }
-    int passed = (int) (target - row);
-    if (passed > 0) {
+    int consumedRows = (int) (target - row);
+    if (consumedRows > 0) {
       RunLengths levels = page.definitionLevels();
       page.skip(
           levels == null
-              ? passed
-              : levels.readNulls(new boolean[passed], 0, passed, maxDefinition));
+              ? consumedRows
+              : levels.readNulls(new boolean[consumedRows], 0, consumedRows, maxDefinition));
       row = target;
     }
   }
@@ -114,15 +114,15 @@ public final class ParquetColumnDecoder implements ColumnRows {
   /**
    * Reads rows of the open page.
    *
-   * @param wanted positions among the next {@code count} rows; null for all rows
+   * @param selected positions among the next {@code count} rows; null for all rows
    */
-  private Vector readFromPage(int count, int @Nullable [] wanted) {
+  private Vector readFromPage(int count, int @Nullable [] selected) {
     RunLengths levels = page.definitionLevels();
     boolean[] nulls = levels == null ? null : new boolean[count];
     int nonNullCount = nulls == null ? count : levels.readNulls(nulls, 0, count, maxDefinition);
-    boolean[] some = nonNullCount == count ? null : nulls;
-    return wanted == null
-        ? page.read(count, nonNullCount, some)
-        : page.read(count, nonNullCount, some, wanted);
+    boolean[] nullsIfAny = nonNullCount == count ? null : nulls;
+    return selected == null
+        ? page.read(count, nonNullCount, nullsIfAny)
+        : page.read(count, nonNullCount, nullsIfAny, selected);
   }
 }

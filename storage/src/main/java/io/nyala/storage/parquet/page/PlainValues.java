@@ -71,8 +71,8 @@ final class PlainValues {
     void readLongs(long[] target, int count) {
       in.require((bitPosition + count + 7) >>> 3);
       for (int i = 0; i < count; i++) {
-        long eight = in.data[in.position + (int) ((bitPosition + i) >>> 3)];
-        target[i] = eight >>> ((bitPosition + i) & 7) & 1;
+        long eightBits = in.data[in.position + (int) ((bitPosition + i) >>> 3)];
+        target[i] = eightBits >>> ((bitPosition + i) & 7) & 1;
       }
       bitPosition += count;
     }

@@ -64,14 +64,14 @@ final class RunLengths {
       while (valuesLeftInRun == 0) {
         nextRun();
       }
-      int here = Math.min(valuesLeftInRun, end - at);
+      int stepCount = Math.min(valuesLeftInRun, end - at);
       if (inRepeatedRun) {
-        Arrays.fill(target, at, at + here, value);
+        Arrays.fill(target, at, at + stepCount, value);
       } else {
-        unpack(target, at, here);
+        unpack(target, at, stepCount);
       }
-      valuesLeftInRun -= here;
-      at += here;
+      valuesLeftInRun -= stepCount;
+      at += stepCount;
     }
   }
 
@@ -101,21 +101,21 @@ final class RunLengths {
         nextRun();
       }
       if (inRepeatedRun) {
-        int here = Math.min(valuesLeftInRun, end - at);
-        Arrays.fill(nulls, at, at + here, value != max);
-        nonNullCount += value == max ? here : 0;
-        valuesLeftInRun -= here;
-        at += here;
+        int stepCount = Math.min(valuesLeftInRun, end - at);
+        Arrays.fill(nulls, at, at + stepCount, value != max);
+        nonNullCount += value == max ? stepCount : 0;
+        valuesLeftInRun -= stepCount;
+        at += stepCount;
       } else {
-        int here = Math.min(Math.min(valuesLeftInRun, SCRATCH_VALUES), end - at);
-        unpack(scratch, 0, here);
-        for (int i = 0; i < here; i++) {
+        int stepCount = Math.min(Math.min(valuesLeftInRun, SCRATCH_VALUES), end - at);
+        unpack(scratch, 0, stepCount);
+        for (int i = 0; i < stepCount; i++) {
           boolean isNull = scratch[i] != max;
           nulls[at + i] = isNull;
           nonNullCount += isNull ? 0 : 1;
         }
-        valuesLeftInRun -= here;
-        at += here;
+        valuesLeftInRun -= stepCount;
+        at += stepCount;
       }
     }
     return nonNullCount;
@@ -127,10 +127,10 @@ final class RunLengths {
       while (valuesLeftInRun == 0) {
         nextRun();
       }
-      int here = Math.min(valuesLeftInRun, rest);
-      packedBit += (long) here * bitWidth;
-      valuesLeftInRun -= here;
-      rest -= here;
+      int stepCount = Math.min(valuesLeftInRun, rest);
+      packedBit += (long) stepCount * bitWidth;
+      valuesLeftInRun -= stepCount;
+      rest -= stepCount;
     }
   }
 }

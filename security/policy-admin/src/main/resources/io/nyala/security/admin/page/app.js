@@ -4,23 +4,23 @@ import {showAudit} from './audit.js';
 import {showEditor} from './editor.js';
 import {showInquiry} from './inquiry.js';
 import {showPolicies} from './policies.js';
-import {ask, attempt, sayWhatWasDone} from './rest.js';
+import {callApi, showQueuedMessage, withErrorMessage} from './rest.js';
 
 const PAGES = {policies: showPolicies, policy: showEditor, try: showInquiry, audit: showAudit};
 
-const show = attempt(async () => {
+const show = withErrorMessage(async () => {
   const [page, id] = (location.hash.slice(1) || 'policies').split('/');
   const main = document.getElementById('main');
   for (const link of document.querySelectorAll('nav a')) {
-    const here = link.hash === `#${page}` || (page === 'policy' && link.hash === '#policies');
-    here ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current');
+    const isCurrent = link.hash === `#${page}` || (page === 'policy' && link.hash === '#policies');
+    isCurrent ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current');
   }
   delete document.body.dataset.page;
   main.replaceChildren();
   const content = await (PAGES[page] ?? showPolicies)(id);
   main.replaceChildren(...content);
   (main.querySelector('[autofocus]') ?? main).focus();
-  sayWhatWasDone();
+  showQueuedMessage();
   document.body.dataset.page = page; // Browser tests wait for this attribute.
 });
 
@@ -33,7 +33,7 @@ addEventListener('keydown', event => {
     search.focus();
   }
 });
-attempt(async () => {
-  document.getElementById('user').textContent = (await ask('GET', '/nyala/v1/me')).user;
+withErrorMessage(async () => {
+  document.getElementById('user').textContent = (await callApi('GET', '/nyala/v1/me')).user;
 })();
 show();

@@ -1,6 +1,6 @@
 // The audit page: searches the recorded access decisions and explains them.
 
-import {ask, attempt, element, input, labelled, resourceText, select, SERVICE, table} from './rest.js';
+import {callApi, element, input, labelled, resourceText, select, SERVICE, table, withErrorMessage} from './rest.js';
 
 function row(entry, explain) {
   const columns = (entry.columns ?? []).join(', ');
@@ -14,22 +14,22 @@ function row(entry, explain) {
 }
 
 export async function showAudit() {
-  const services = (await ask('GET', `${SERVICE}/service`)).filter(service => service.type === 'hive');
+  const services = (await callApi('GET', `${SERVICE}/service`)).filter(service => service.type === 'hive');
   const search = input('search', '', {type: 'search', autofocus: true, placeholder: 'a user, a table, an action'});
   const days = select('days', [[1, 'last day'], [7, 'last 7 days'], [90, 'last 90 days']], 1);
   const denied = element('input', {type: 'checkbox', name: 'denied'});
   const reads = element('input', {type: 'checkbox', name: 'reads'});
   const list = element('div', {'aria-live': 'polite'});
-  const explained = (entry, event) => attempt(async () => {
-    const {policies} = await ask('GET', `/nyala/v1/policies/explain/${encodeURIComponent(entry.id)}?service=${encodeURIComponent(services[0].name)}`);
+  const showExplanation = (entry, event) => withErrorMessage(async () => {
+    const {policies} = await callApi('GET', `/nyala/v1/policies/explain/${encodeURIComponent(entry.id)}?service=${encodeURIComponent(services[0].name)}`);
     event.target.replaceWith(policies.length === 0 ? 'No policy applied at that time.' : element('ul', {}, policies.map(policy =>
       element('li', {}, element('a', {href: `#policy/${policy.id}`}, policy.name), ` on ${resourceText(policy.resources)}`))));
   })();
-  const show = attempt(async () => {
+  const show = withErrorMessage(async () => {
     const query = new URLSearchParams({days: days.value, text: search.value, denied: denied.checked, reads: reads.checked});
-    const entries = await ask('GET', `/nyala/v1/audit?${query}`);
+    const entries = await callApi('GET', `/nyala/v1/audit?${query}`);
     list.replaceChildren(table(['Time (UTC)', 'User', 'Request', 'Result', 'Reason'],
-        entries.map(entry => row(entry, event => explained(entry, event))), 'No audit record matches.'));
+        entries.map(entry => row(entry, event => showExplanation(entry, event))), 'No audit record matches.'));
   });
   await show();
   return [

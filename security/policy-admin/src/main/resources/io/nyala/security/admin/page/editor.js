@@ -2,7 +2,7 @@
 
 import {draft} from './inquiry.js';
 import {TYPES} from './policies.js';
-import {ask, attempt, element, input, labelled, said, select, SERVICE, words} from './rest.js';
+import {callApi, element, input, labelled, queueMessage, select, SERVICE, splitList, withErrorMessage} from './rest.js';
 
 /** The lists of items in a policy with their headings, indexed by policy type: access, mask, row filter. */
 const KINDS = [
@@ -37,30 +37,30 @@ function hierarchies(type, {resources, dataMaskDef, rowFilterDef}) {
   if (type !== 0) {
     return [((type === 1 ? dataMaskDef : rowFilterDef)?.resources ?? []).map(({name}) => name)];
   }
-  const above = name => {
+  const pathTo = name => {
     const {parent} = resources.find(resource => resource.name === name);
-    return parent ? [...above(parent), name] : [name];
+    return parent ? [...pathTo(parent), name] : [name];
   };
-  return resources.filter(({name}) => !resources.some(({parent}) => parent === name)).map(({name}) => above(name));
+  return resources.filter(({name}) => !resources.some(({parent}) => parent === name)).map(({name}) => pathTo(name));
 }
 
 function resourceFields(policy, definition) {
-  const has = Object.keys(policy.resources);
+  const usedLevels = Object.keys(policy.resources);
   const all = hierarchies(policy.policyType, definition);
-  const own = all.find(names => has.every(name => names.includes(name))) ?? has;
-  const choices = all.includes(own) ? all : [own, ...all];
-  const kind = select('kind', choices.map((names, i) => [i, TITLES[names.at(-1)] ?? names.join(', ')]), choices.indexOf(own));
+  const currentHierarchy = all.find(names => usedLevels.every(name => names.includes(name))) ?? usedLevels;
+  const choices = all.includes(currentHierarchy) ? all : [currentHierarchy, ...all];
+  const kind = select('kind', choices.map((names, i) => [i, TITLES[names.at(-1)] ?? names.join(', ')]), choices.indexOf(currentHierarchy));
   const fields = element('div', {class: 'fields'});
   const show = () => {
     const names = choices[kind.value];
-    const begun = has.length > 0 && names === own;
+    const begun = usedLevels.length > 0 && names === currentHierarchy;
     fields.replaceChildren(...names.map((name, i) => {
       const of = policy.resources[name] ?? {values: begun || i === 0 || policy.policyType !== 0 ? [] : ['*']};
-      const known = definition.resources.find(resource => resource.name === name);
-      return element('div', {'data-recursive': String(!!known?.recursiveSupported)},
+      const levelDefinition = definition.resources.find(resource => resource.name === name);
+      return element('div', {'data-recursive': String(!!levelDefinition?.recursiveSupported)},
           labelled(`${name[0].toUpperCase()}${name.slice(1)}`,
               input(`resource-${name}`, join(of.values), {required: i === 0 || policy.policyType !== 0})),
-          known?.excludesSupported || of.isExcludes
+          levelDefinition?.excludesSupported || of.isExcludes
             ? labelled('all except these', element('input', {type: 'checkbox', name: `excludes-${name}`, checked: !!of.isExcludes}))
             : null);
     }));
@@ -77,7 +77,7 @@ function readResources(form, old) {
   const resources = {};
   for (const field of form.querySelectorAll('[name^=resource-]')) {
     const name = field.name.slice('resource-'.length);
-    const values = words(field.value);
+    const values = splitList(field.value);
     if (values.length > 0) {
       resources[name] = {
         isRecursive: field.closest('[data-recursive]').dataset.recursive === 'true',
@@ -104,24 +104,24 @@ function itemFields(item, kind, definition) {
     value: type.name,
     checked: (item.accesses ?? []).some(access => access.type === type.name),
   })));
-  const hands = element('input', {type: 'checkbox', checked: !!item.delegateAdmin});
+  const delegateAdmin = element('input', {type: 'checkbox', checked: !!item.delegateAdmin});
   const isAccess = !kind.startsWith('dataMask') && !kind.startsWith('rowFilter');
-  const {accessTypes: hidden = []} = (kind.startsWith('dataMask') ? definition.dataMaskDef : definition.rowFilterDef) ?? {};
+  const {accessTypes: fixedAccessTypes = []} = (kind.startsWith('dataMask') ? definition.dataMaskDef : definition.rowFilterDef) ?? {};
   if (kind.startsWith('dataMask')) {
     parts.push(labelled('Mask', mask), labelled('Custom expression; {col} stands for the column', expression));
   } else if (!isAccess) {
     parts.push(labelled('Show only rows where', expression, 'wide'));
   }
-  const element_ = element('div', {class: 'item'}, element('div', {class: 'fields'}, parts),
+  const itemElement = element('div', {class: 'item'}, element('div', {class: 'fields'}, parts),
       isAccess ? element('div', {role: 'group', 'aria-label': 'Rights'}, accesses) : null,
-      kind === 'policyItems' ? labelled('may grant these rights to others', hands) : null,
-      element('button', {type: 'button', class: 'plain', onclick: () => element_.remove()}, 'Remove'));
-  element_.read = () => {
-    const read = {...item, users: words(users.value), groups: words(groups.value), roles: words(roles.value)};
+      kind === 'policyItems' ? labelled('may grant these rights to others', delegateAdmin) : null,
+      element('button', {type: 'button', class: 'plain', onclick: () => itemElement.remove()}, 'Remove'));
+  itemElement.read = () => {
+    const read = {...item, users: splitList(users.value), groups: splitList(groups.value), roles: splitList(roles.value)};
     read.accesses = isAccess
       ? accesses.map(label => label.firstChild).filter(box => box.checked).map(box => ({type: box.value, isAllowed: true}))
-      : item.accesses ?? hidden.map(({name}) => ({type: name, isAllowed: true}));
-    read.delegateAdmin = kind === 'policyItems' && hands.checked;
+      : item.accesses ?? fixedAccessTypes.map(({name}) => ({type: name, isAllowed: true}));
+    read.delegateAdmin = kind === 'policyItems' && delegateAdmin.checked;
     if (kind.startsWith('dataMask')) {
       read.dataMaskInfo = {...item.dataMaskInfo, dataMaskType: mask.value, valueExpr: expression.value || null};
     } else if (!isAccess) {
@@ -129,7 +129,7 @@ function itemFields(item, kind, definition) {
     }
     return read;
   };
-  return element_;
+  return itemElement;
 }
 
 function itemsFieldset(policy, kind, title, definition) {
@@ -158,20 +158,20 @@ function read(form, policy) {
 }
 
 function editorForm(policy, definition) {
-  const save = attempt(async () => {
+  const save = withErrorMessage(async () => {
     const changed = read(form, policy);
     const saved = policy.id
-      ? await ask('PUT', `${SERVICE}/policy/${policy.id}`, changed)
-      : await ask('POST', `${SERVICE}/policy`, changed);
+      ? await callApi('PUT', `${SERVICE}/policy/${policy.id}`, changed)
+      : await callApi('POST', `${SERVICE}/policy`, changed);
     draft.policy = null;
     location.hash = '#policies';
-    said(`Saved ${saved.name}. It is in force within seconds.`);
+    queueMessage(`Saved ${saved.name}. It is in force within seconds.`);
   });
-  const remove = attempt(async () => {
+  const remove = withErrorMessage(async () => {
     if (confirm(`Delete the policy ${policy.name}?`)) {
-      await ask('DELETE', `${SERVICE}/policy/${policy.id}`);
+      await callApi('DELETE', `${SERVICE}/policy/${policy.id}`);
       location.hash = '#policies';
-      said(`Deleted ${policy.name}.`);
+      queueMessage(`Deleted ${policy.name}.`);
     }
   });
   const form = element('form', {onsubmit: save},
@@ -192,13 +192,13 @@ function editorForm(policy, definition) {
 }
 
 /** Returns the unsaved draft of a policy if there is one, so that editing continues after a test. */
-const tried = id => String(draft.policy?.id ?? 'new') === id ? draft.policy : null;
+const draftOf = id => String(draft.policy?.id ?? 'new') === id ? draft.policy : null;
 
 export async function showEditor(id) {
-  const definitions = await ask('GET', `${SERVICE}/servicedef`);
+  const definitions = await callApi('GET', `${SERVICE}/servicedef`);
   const definitionOf = type => definitions.find(({name}) => name === type);
   if (id !== 'new') {
-    const policy = tried(id) ?? await ask('GET', `${SERVICE}/policy/${encodeURIComponent(id)}`);
+    const policy = draftOf(id) ?? await callApi('GET', `${SERVICE}/policy/${encodeURIComponent(id)}`);
     policy.policyType ??= 0;
     return [
       element('h1', {}, policy.name),
@@ -206,12 +206,12 @@ export async function showEditor(id) {
       editorForm(policy, definitionOf(policy.serviceType)),
     ];
   }
-  const services = await ask('GET', `${SERVICE}/service`);
-  const begun = tried(id);
+  const services = await callApi('GET', `${SERVICE}/service`);
+  const begun = draftOf(id);
   const service = select('service', services.map(({name}) => [name, name]), begun?.service ?? services.find(each => each.type === 'hive')?.name);
   const type = select('type', TYPES, begun?.policyType ?? 0);
-  const place = element('div');
-  const show = policy => place.replaceChildren(
+  const formContainer = element('div');
+  const show = policy => formContainer.replaceChildren(
       editorForm(policy, definitionOf(services.find(({name}) => name === policy.service).type)));
   const showNew = () => show({...newPolicy(Number(type.value)), service: service.value});
   type.addEventListener('change', showNew);
@@ -220,6 +220,6 @@ export async function showEditor(id) {
   return [
     element('h1', {}, 'New policy'),
     element('div', {class: 'bar'}, labelled('Type', type), labelled('Service', service)),
-    place,
+    formContainer,
   ];
 }

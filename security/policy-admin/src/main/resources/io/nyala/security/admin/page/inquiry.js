@@ -1,6 +1,6 @@
 // The page "Test access": evaluates a user's request under the current policies and under a draft.
 
-import {ask, attempt, element, input, labelled, select, SERVICE, table, words} from './rest.js';
+import {callApi, element, input, labelled, select, SERVICE, splitList, table, withErrorMessage} from './rest.js';
 
 /** The policy that the editor has not saved yet. */
 export const draft = {policy: null};
@@ -8,7 +8,7 @@ export const draft = {policy: null};
 const policyLink = id => element('a', {href: `#policy/${id}`}, `policy ${id}`);
 
 /** Lists the access decisions for a statement, each with a link to the deciding policy. */
-const steps = decisions => element('ul', {}, decisions.map(({access, resource, columns, allowed, policyId, reason}) =>
+const decisionList = decisions => element('ul', {}, decisions.map(({access, resource, columns, allowed, policyId, reason}) =>
   element('li', {class: allowed ? 'quiet' : 'bad'}, `${access} ${resource}${columns.length ? ` (${columns.join(', ')})` : ''}: ${reason}`,
       policyId > 0 ? [', ', policyLink(policyId)] : [])));
 
@@ -19,20 +19,20 @@ function verdict(answer) {
       answer.rowFilter ? [element('br'), 'only rows where ', element('code', {}, answer.rowFilter)] : [],
       answer.mask ? [element('br'), 'shown as ', element('code', {}, answer.mask)] : [],
       answer.statement && answer.allowed ? [element('br'), 'runs as ', element('code', {}, answer.statement)] : [],
-      answer.decisions?.length ? steps(answer.decisions) : []);
+      answer.decisions?.length ? decisionList(answer.decisions) : []);
 }
 
 function row(outcome) {
-  const {question, current, draft: then, changed} = outcome;
+  const {question, current, draft: withDraft, changed} = outcome;
   return element('tr', {},
       element('td', {}, question.user),
       element('td', {}, question.sql ? element('code', {}, question.sql) : `${question.access} ${Object.values(question.resource).join('.')}`),
       verdict(current),
-      changed ? verdict(then) : element('td', {class: 'quiet'}, 'unchanged'));
+      changed ? verdict(withDraft) : element('td', {class: 'quiet'}, 'unchanged'));
 }
 
 /** Parses the input as SQL if it contains white space, as a path if it contains a slash, or else as db.table.column. */
-function wish(text, access) {
+function parseRequest(text, access) {
   if (/\s/.test(text)) {
     return {sql: text};
   }
@@ -54,10 +54,10 @@ function examples(policies, me) {
 
 export async function showInquiry() {
   const [services, definition, policies, {user: me}] = await Promise.all([
-    ask('GET', `${SERVICE}/service`),
-    ask('GET', `${SERVICE}/servicedef/name/hive`),
-    ask('GET', `${SERVICE}/policy?policyType=0&pageSize=50`),
-    ask('GET', '/nyala/v1/me'),
+    callApi('GET', `${SERVICE}/service`),
+    callApi('GET', `${SERVICE}/servicedef/name/hive`),
+    callApi('GET', `${SERVICE}/policy?policyType=0&pageSize=50`),
+    callApi('GET', '/nyala/v1/me'),
   ]);
   const policy = draft.policy;
   const example = ([user, name]) => element('button', {type: 'button', class: 'plain', onclick: () => {
@@ -75,7 +75,7 @@ export async function showInquiry() {
     service: select('service', services.filter(s => s.type === 'hive').map(s => [s.name, s.name]), policy?.service),
   };
   const evaluate = async more => {
-    const {outcomes, audit} = await ask('POST', '/nyala/v1/policies/evaluate', {
+    const {outcomes, audit} = await callApi('POST', '/nyala/v1/policies/evaluate', {
       service: fields.service.value,
       drafts: policy ? [policy] : [],
       ...more,
@@ -86,11 +86,11 @@ export async function showInquiry() {
         audit ? element('p', {class: audit.complete ? 'quiet' : 'bad'}, `Compared ${audit.questions} different requests of the audit log`,
             audit.complete ? '.' : ', which contains more. The draft may change further decisions.') : '');
   };
-  const submit = attempt(async () => {
-    const groups = fields.groups.value ? words(fields.groups.value) : null;
-    await evaluate({questions: [{user: fields.user.value.trim(), groups, ...wish(fields.resource.value.trim(), fields.access.value)}]});
+  const submit = withErrorMessage(async () => {
+    const groups = fields.groups.value ? splitList(fields.groups.value) : null;
+    await evaluate({questions: [{user: fields.user.value.trim(), groups, ...parseRequest(fields.resource.value.trim(), fields.access.value)}]});
   });
-  const compare = attempt(() => evaluate({questions: [], auditDays: 7}));
+  const compare = withErrorMessage(() => evaluate({questions: [], auditDays: 7}));
   const form = element('form', {class: 'bar', onsubmit: submit},
       labelled('User', fields.user), labelled('Groups', fields.groups), labelled('Access', fields.access),
       labelled('Table, column, path or SQL', fields.resource, 'wide'), labelled('Service', fields.service),

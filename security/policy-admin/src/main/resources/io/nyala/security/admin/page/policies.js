@@ -1,13 +1,13 @@
 // The list of policies.
 
-import {ask, element, input, labelled, resourceText, select, SERVICE, table} from './rest.js';
+import {callApi, element, input, labelled, resourceText, select, SERVICE, table} from './rest.js';
 
 export const TYPES = [[0, 'Access'], [1, 'Mask'], [2, 'Row filter']];
 
 const ITEMS = ['policyItems', 'denyPolicyItems', 'allowExceptions', 'denyExceptions', 'dataMaskPolicyItems', 'rowFilterPolicyItems'];
 
 /** Returns the users, groups and roles in the items of a policy, formatted for display. */
-const people = policy => {
+const principalsOf = policy => {
   const names = ITEMS.flatMap(kind => policy[kind] ?? [])
       .flatMap(item => [...item.users ?? [], ...(item.groups ?? []).map(group => `@${group}`), ...(item.roles ?? []).map(role => `role ${role}`)]);
   return [...new Set(names)];
@@ -18,20 +18,20 @@ function row(policy) {
       element('td', {}, element('a', {href: `#policy/${policy.id}`}, policy.name), policy.isEnabled ? '' : ' (disabled)'),
       element('td', {}, TYPES[policy.policyType ?? 0][1]),
       element('td', {}, resourceText(policy.resources)),
-      element('td', {}, people(policy).join(', ')),
+      element('td', {}, principalsOf(policy).join(', ')),
       element('td', {class: 'quiet'}, `${policy.updatedBy ?? ''} ${new Date(policy.updateTime).toISOString().slice(0, 10)}`));
 }
 
 export async function showPolicies() {
-  const policies = await ask('GET', `${SERVICE}/policy?sortBy=policyName`);
+  const policies = await callApi('GET', `${SERVICE}/policy?sortBy=policyName`);
   const search = input('search', '', {type: 'search', autofocus: true, placeholder: 'policy, table or user (press /)'});
   const type = select('type', [['', 'All'], ...TYPES], '');
   const list = element('div', {'aria-live': 'polite'});
   const show = () => {
-    const wanted = search.value.toLowerCase().split(/\s+/);
+    const searchWords = search.value.toLowerCase().split(/\s+/);
     const found = policies.filter(policy => {
-      const text = [policy.name, policy.description, resourceText(policy.resources), ...people(policy)].join(' ').toLowerCase();
-      return wanted.every(word => text.includes(word)) && (type.value === '' || String(policy.policyType ?? 0) === type.value);
+      const text = [policy.name, policy.description, resourceText(policy.resources), ...principalsOf(policy)].join(' ').toLowerCase();
+      return searchWords.every(word => text.includes(word)) && (type.value === '' || String(policy.policyType ?? 0) === type.value);
     });
     list.replaceChildren(
         element('p', {class: 'quiet'}, `${found.length} of ${policies.length}`),

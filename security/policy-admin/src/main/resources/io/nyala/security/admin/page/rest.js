@@ -3,7 +3,7 @@
 export const SERVICE = '/service/public/v2/api';
 
 /** Sends a request and returns the parsed JSON response. On failure, throws an Error with the server's message. */
-export async function ask(method, path, body) {
+export async function callApi(method, path, body) {
   const response = await fetch(path, {
     method,
     headers: {'Content-Type': 'application/json', 'X-XSRF-HEADER': '""'},
@@ -24,18 +24,18 @@ export async function ask(method, path, body) {
 
 /** Creates a DOM element. String children become text nodes, so data from policies or logs is never parsed as HTML. */
 export function element(name, attributes = {}, ...children) {
-  const made = document.createElement(name);
+  const node = document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) {
     if (key.startsWith('on')) {
-      made.addEventListener(key.slice(2), value);
-    } else if (key in made && typeof value !== 'string') {
-      made[key] = value;
+      node.addEventListener(key.slice(2), value);
+    } else if (key in node && typeof value !== 'string') {
+      node[key] = value;
     } else {
-      made.setAttribute(key, value);
+      node.setAttribute(key, value);
     }
   }
-  made.append(...children.flat().filter(child => child !== null && child !== undefined));
-  return made;
+  node.append(...children.flat().filter(child => child !== null && child !== undefined));
+  return node;
 }
 
 export function labelled(text, control, kind = '') {
@@ -43,8 +43,8 @@ export function labelled(text, control, kind = '') {
   return element('label', {class: tick ? 'tick' : kind}, ...(tick ? [control, text] : [text, control]));
 }
 
-export function input(name, value = '', more = {}) {
-  return element('input', {name, autocomplete: 'off', spellcheck: false, ...more, value: String(value)});
+export function input(name, value = '', attributes = {}) {
+  return element('input', {name, autocomplete: 'off', spellcheck: false, ...attributes, value: String(value)});
 }
 
 export function select(name, options, chosen) {
@@ -52,21 +52,21 @@ export function select(name, options, chosen) {
       options.map(([value, text]) => element('option', {value: String(value), selected: value === chosen}, text)));
 }
 
-export function table(head, rows, none) {
+export function table(head, rows, emptyMessage) {
   return rows.length === 0
-    ? element('p', {class: 'quiet'}, none)
+    ? element('p', {class: 'quiet'}, emptyMessage)
     : element('table', {},
         element('thead', {}, element('tr', {}, head.map(text => element('th', {scope: 'col'}, text)))),
-        element('tbody', {}, rows.map(row => titled(row, head))));
+        element('tbody', {}, rows.map(row => addCellTitles(row, head))));
 }
 
 /** Stores the column title in each cell of a row. The style sheet shows it beside the cell in narrow windows. */
-function titled(row, head) {
+function addCellTitles(row, head) {
   [...row.children].forEach((cell, i) => { cell.dataset.title = head[i]; });
   return row;
 }
 
-export const words = text => text.split(',').map(word => word.trim()).filter(word => word);
+export const splitList = text => text.split(',').map(word => word.trim()).filter(word => word);
 
 const ORDER = ['database', 'table', 'column', 'udf', 'url', 'global', 'hiveservice', 'tag'];
 
@@ -77,34 +77,34 @@ export const resourceText = resources => Object.entries(resources || {})
     .join(' / ');
 
 /** Shows a message above the page, which screen readers also announce. An empty string hides the message. */
-export function say(text, bad = false) {
+export function showMessage(text, bad = false) {
   const message = document.getElementById('message');
   message.textContent = text;
   message.className = bad ? 'bad' : '';
   message.hidden = !text;
 }
 
-let later = '';
+let queuedMessage = '';
 
 /** Stores a message that is shown after the next page has loaded. */
-export function said(text) {
-  later = text;
+export function queueMessage(text) {
+  queuedMessage = text;
 }
 
-export function sayWhatWasDone() {
-  say(later);
-  later = '';
+export function showQueuedMessage() {
+  showMessage(queuedMessage);
+  queuedMessage = '';
 }
 
 /** Wraps an event handler, so that its errors are shown as a message above the page. */
-export function attempt(action) {
+export function withErrorMessage(action) {
   return async event => {
     event?.preventDefault();
-    say('');
+    showMessage('');
     try {
       await action(event);
     } catch (error) {
-      say(error.message, true);
+      showMessage(error.message, true);
     }
   };
 }
