@@ -20,34 +20,85 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * The configuration that an executor process reads from its site file. Immutable.
  *
- * @param internalTls TLS settings for connections between Nyala's processes; empty for no TLS
+ * @param zooKeeper how to reach ZooKeeper, and which principals belong to the cluster
  * @param audit opens the executor's own audit log
  */
 public record ExecutorConfig(
-    String bindHost,
-    int internalPort,
-    Optional<RpcTls> internalTls,
-    String advertisedHost,
-    String declaredHost,
-    String declaredRack,
-    String principal,
-    Path keytab,
-    Path decisionKey,
-    Set<String> coordinators,
-    Set<String> members,
+    InternalEndpoint endpoint,
+    DeclaredLocation location,
+    ExecutorCredentials credentials,
     ZooKeeperConfig zooKeeper,
-    EngineConfig engine,
-    SpillConfig spill,
-    StorageConfig storage,
-    FunctionProcessConfig functions,
-    Supplier<AuditFile> audit,
-    FaultPoints faults) {
+    ExecutionSettings execution,
+    Supplier<AuditFile> audit) {
+  /**
+   * The port on which the executor receives calls from Nyala's other processes.
+   *
+   * @param port 0 to choose a free port
+   * @param advertisedHost the host name that other processes connect to
+   * @param tls TLS settings for incoming and outgoing connections; empty for no TLS
+   */
+  public record InternalEndpoint(
+      String bindHost, int port, String advertisedHost, Optional<RpcTls> tls) {
+    private static InternalEndpoint from(SiteConfiguration site) {
+      String bindHost = site.get(ProcessKeys.BIND_HOST);
+      String advertisedHost = site.get(ExecutorKeys.ADVERTISED_HOST);
+      return new InternalEndpoint(
+          bindHost,
+          site.get(ExecutorKeys.INTERNAL_PORT),
+          advertisedHost.isEmpty() ? LocalHost.nameFor(bindHost) : advertisedHost,
+          RpcTls.listening(site));
+    }
+  }
+
+  /** The host and rack that the scheduler compares with HDFS block locations. */
+  public record DeclaredLocation(String host, String rack) {
+    private static DeclaredLocation from(SiteConfiguration site, String defaultHost) {
+      String host = site.get(ExecutorKeys.HOST);
+      return new DeclaredLocation(host.isEmpty() ? defaultHost : host, site.get(ExecutorKeys.RACK));
+    }
+  }
+
+  /**
+   * The executor's Kerberos identity and key files.
+   *
+   * @param decisionKeyFile contains the key that verifies the coordinators' signed access decisions
+   */
+  public record ExecutorCredentials(String principal, Path keytab, Path decisionKeyFile) {
+    private static ExecutorCredentials from(SiteConfiguration site) {
+      return new ExecutorCredentials(
+          site.get(SecurityKeys.KERBEROS_PRINCIPAL),
+          Path.of(site.get(SecurityKeys.KERBEROS_KEYTAB)),
+          Path.of(site.get(SecurityKeys.DECISION_KEY_FILE)));
+    }
+  }
+
+  /**
+   * The settings of the components that run queries.
+   *
+   * @param functions settings of the processes that run user-defined functions
+   * @param faults the faults to inject, for tests
+   */
+  public record ExecutionSettings(
+      EngineConfig engine,
+      SpillConfig spill,
+      StorageConfig storage,
+      FunctionProcessConfig functions,
+      FaultPoints faults) {
+    private static ExecutionSettings from(SiteConfiguration site) {
+      return new ExecutionSettings(
+          EngineConfig.from(site),
+          SpillConfig.from(site, Path.of(site.get(SecurityKeys.WORK_DIR))),
+          StorageConfig.from(site),
+          FunctionProcessConfig.from(site),
+          FaultConfig.from(site));
+    }
+  }
+
   /** Returns all keys that an executor's site file may contain. */
   public static List<ConfigKey<?>> keys() {
     List<ConfigKey<?>> keys = new ArrayList<>(ProcessKeys.KEYS);
@@ -65,35 +116,21 @@ public record ExecutorConfig(
   }
 
   /**
-   * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION naming key, value and reason
+   * Reads and validates the executor's settings.
+   *
+   * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION with the key, the value and the
+   *     reason
    */
   public static ExecutorConfig from(SiteConfiguration site) {
     site.requireOnly(keys());
     ZooKeeperConfig zooKeeper = ZooKeeperConfig.from(site);
-    String bindHost = site.get(ProcessKeys.BIND_HOST);
-    String advertised = site.get(ExecutorKeys.ADVERTISED_HOST);
-    if (advertised.isEmpty()) {
-      advertised = LocalHost.nameFor(bindHost);
-    }
-    String declared = site.get(ExecutorKeys.HOST);
+    InternalEndpoint endpoint = InternalEndpoint.from(site);
     return new ExecutorConfig(
-        bindHost,
-        site.get(ExecutorKeys.INTERNAL_PORT),
-        RpcTls.listening(site),
-        advertised,
-        declared.isEmpty() ? advertised : declared,
-        site.get(ExecutorKeys.RACK),
-        site.get(SecurityKeys.KERBEROS_PRINCIPAL),
-        Path.of(site.get(SecurityKeys.KERBEROS_KEYTAB)),
-        Path.of(site.get(SecurityKeys.DECISION_KEY_FILE)),
-        Set.copyOf(zooKeeper.coordinators()),
-        Set.copyOf(zooKeeper.members()),
+        endpoint,
+        DeclaredLocation.from(site, endpoint.advertisedHost()),
+        ExecutorCredentials.from(site),
         zooKeeper,
-        EngineConfig.from(site),
-        SpillConfig.from(site, Path.of(site.get(SecurityKeys.WORK_DIR))),
-        StorageConfig.from(site),
-        FunctionProcessConfig.from(site),
-        () -> AuditFile.open(site),
-        FaultConfig.from(site));
+        ExecutionSettings.from(site),
+        () -> AuditFile.open(site));
   }
 }

@@ -56,7 +56,7 @@ public final class ExecutorMain {
         ExecutorProcess.start(config, directory, STARTUP_TIMEOUT, ExecutorMain::halt);
     Runtime.getRuntime().addShutdownHook(new Thread(process::close, "shutdown"));
     new ReadyFile("executor", Map.of("internal", process.address())).announce(System.out);
-    LOG.info("Executor {} serves at {}", config.declaredHost(), process.address());
+    LOG.info("Executor {} serves at {}", config.location().host(), process.address());
     try {
       Thread.currentThread().join();
     } catch (InterruptedException e) {

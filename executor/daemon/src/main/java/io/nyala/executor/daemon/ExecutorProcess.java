@@ -15,6 +15,7 @@ import io.nyala.engine.spill.SpillSpace;
 import io.nyala.engine.task.EngineServices;
 import io.nyala.engine.task.TaskProtocol;
 import io.nyala.engine.task.TaskService;
+import io.nyala.executor.daemon.ExecutorConfig.ExecutionSettings;
 import io.nyala.security.audit.AuditFile;
 import io.nyala.security.audit.HdfsAuditCopies;
 import io.nyala.security.audit.LoginAudit;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.hadoop.conf.Configuration;
 import org.jspecify.annotations.Nullable;
@@ -58,17 +60,17 @@ public final class ExecutorProcess implements AutoCloseable {
    * Starts an executor: logs in to Kerberos, opens its port and registers in ZooKeeper.
    *
    * @param confDirectory directory with Hadoop's site files
-   * @param patience how long to wait for ZooKeeper, and for HDFS if it is needed at start
+   * @param startupTimeout how long to wait for ZooKeeper, and for HDFS if it is needed at start
    * @param onFatalError ends the process
    * @throws io.nyala.spi.error.NyalaException if a component cannot start; components that were
    *     started before are closed
    */
   public static ExecutorProcess start(
-      ExecutorConfig config, Path confDirectory, Duration patience, Runnable onFatalError)
+      ExecutorConfig config, Path confDirectory, Duration startupTimeout, Runnable onFatalError)
       throws IOException {
     ExecutorProcess process = new ExecutorProcess();
     try {
-      process.startComponents(config, confDirectory, patience, onFatalError);
+      process.startComponents(config, confDirectory, startupTimeout, onFatalError);
       return process;
     } catch (IOException | RuntimeException e) {
       process.close();
@@ -77,43 +79,48 @@ public final class ExecutorProcess implements AutoCloseable {
   }
 
   private void startComponents(
-      ExecutorConfig config, Path confDirectory, Duration patience, Runnable onFatalError)
+      ExecutorConfig config, Path confDirectory, Duration startupTimeout, Runnable onFatalError)
       throws IOException {
     KerberosLogin login =
-        registerForClose(KerberosLogin.initiator(config.principal(), config.keytab()));
+        registerForClose(
+            KerberosLogin.initiator(
+                config.credentials().principal(), config.credentials().keytab()));
     Configuration hadoop = loadHadoopConfiguration(confDirectory);
-    HadoopLogin.logIn(hadoop, login.principal(), config.keytab());
+    HadoopLogin.logIn(hadoop, login.principal(), config.credentials().keytab());
     HdfsAccess hdfs = new HdfsAccess(hadoop);
-    hdfs.requireImpersonation(config.storage().impersonation().probeUser(), patience);
+    hdfs.requireImpersonation(
+        config.execution().storage().impersonation().probeUser(), startupTimeout);
 
     ExecutorClients clients =
         registerForClose(
             new ExecutorClients(
                 registerForClose(
                     new NettyRpcClientFactory(
-                        RpcOptions.defaults(), config.internalTls(), login))));
+                        RpcOptions.defaults(), config.endpoint().tls(), login))));
+    Set<String> members = Set.copyOf(config.zooKeeper().members());
     TaskService service =
         registerForClose(
             new TaskService(
                 createServices(config, hdfs, clients, onFatalError),
-                config.coordinators(),
-                config.members()));
+                Set.copyOf(config.zooKeeper().coordinators()),
+                members));
     AuditFile audit = registerForClose(config.audit().get());
     NettyRpcServer server =
         registerForClose(
             NettyRpcServer.start(
-                new InetSocketAddress(config.bindHost(), config.internalPort()),
+                new InetSocketAddress(config.endpoint().bindHost(), config.endpoint().port()),
                 RpcOptions.defaults(),
-                config.internalTls(),
+                config.endpoint().tls(),
                 login,
                 ServicePrincipal.parse(login.principal()),
-                config.members()::contains,
+                members::contains,
                 new LoginAudit(audit, InstantSource.system())::recordRefused,
                 service));
     RpcAddress rpc =
-        new RpcAddress(config.advertisedHost(), server.address().getPort(), login.principal());
+        new RpcAddress(
+            config.endpoint().advertisedHost(), server.address().getPort(), login.principal());
     address = rpc.host() + ":" + rpc.port();
-    String auditDirectory = config.storage().auditDirectory();
+    String auditDirectory = config.execution().storage().auditDirectory();
     if (!auditDirectory.isBlank()) {
       registerForClose(
           new HdfsAuditCopies(hadoop, audit, hdfs.ownDirectory(auditDirectory), address));
@@ -122,67 +129,72 @@ public final class ExecutorProcess implements AutoCloseable {
     ZooKeeperConnection zooKeeper =
         registerForClose(
             ZooKeeperConnection.secure(
-                config.zooKeeper(), login.principal(), config.keytab(), patience));
+                config.zooKeeper(),
+                login.principal(),
+                config.credentials().keytab(),
+                startupTimeout));
     ExecutorNode node =
         new ExecutorNode(
-            UUID.randomUUID().toString(), config.declaredHost(), config.declaredRack(), rpc);
-    registerForClose(ExecutorRegistration.register(zooKeeper, node, patience));
+            UUID.randomUUID().toString(), config.location().host(), config.location().rack(), rpc);
+    registerForClose(ExecutorRegistration.register(zooKeeper, node, startupTimeout));
   }
 
   private EngineServices createServices(
       ExecutorConfig config, HdfsAccess hdfs, ExecutorClients clients, Runnable onFatalError) {
+    ExecutionSettings settings = config.execution();
     IoPools pools =
         registerForClose(
-            new IoPools(config.storage().ioThreads(), config.storage().ioThreadsPerHost()));
+            new IoPools(settings.storage().ioThreads(), settings.storage().ioThreadsPerHost()));
     WorkerPool workers =
-        registerForClose(new WorkerPool("worker", config.engine().workerThreads(), onFatalError));
+        registerForClose(new WorkerPool("worker", settings.engine().workerThreads(), onFatalError));
     DecisionSigner verifier =
-        new DecisionSigner(DecisionKey.read(config.decisionKey()), InstantSource.system());
+        new DecisionSigner(
+            DecisionKey.read(config.credentials().decisionKeyFile()), InstantSource.system());
     MemoryPool heap =
         MemoryPool.root("the heap", Runtime.getRuntime().maxMemory(), "Raise the executors' heap.");
     MemoryPool queries =
         heap.child(
             "process",
-            config.engine().processMemory(),
+            settings.engine().processMemory(),
             "Run fewer queries at once, or raise "
                 + EngineConfig.PROCESS_MEMORY.name()
                 + " and the executors' heap.");
     return new EngineServices(
-        config.engine(),
+        settings.engine(),
         queries,
         workers,
-        config.engine().interpretedRows() == EngineConfig.NEVER_COMPILED
+        settings.engine().interpretedRows() == EngineConfig.NEVER_COMPILED
             ? new InterpretedExpressions()
-            : CompiledExpressions.warmingUp(config.engine().interpretedRows()),
-        new HdfsBatchSourceFactory(hdfs, config.storage(), pools, heap),
-        new HdfsBatchSinkFactory(hdfs, config.storage(), pools.forHost("")),
+            : CompiledExpressions.warmingUp(settings.engine().interpretedRows()),
+        new HdfsBatchSourceFactory(hdfs, settings.storage(), pools, heap),
+        new HdfsBatchSinkFactory(hdfs, settings.storage(), pools.forHost("")),
         new ScanAuthorization(verifier),
         TaskProtocol.fetcher(clients),
         TaskProtocol.peers(clients),
-        config.faults(),
-        openSpillSpace(config),
-        startFunctionWorkers(config, hdfs));
+        settings.faults(),
+        openSpillSpace(settings),
+        startFunctionWorkers(settings, hdfs));
   }
 
-  private UserFunctionWorkers startFunctionWorkers(ExecutorConfig config, HdfsAccess hdfs) {
-    return config.functions().isEnabled()
-        ? registerForClose(new FunctionProcesses(config.functions(), hdfs::open))
+  private UserFunctionWorkers startFunctionWorkers(ExecutionSettings settings, HdfsAccess hdfs) {
+    return settings.functions().isEnabled()
+        ? registerForClose(new FunctionProcesses(settings.functions(), hdfs::open))
         : UserFunctionWorkers.OFF;
   }
 
-  private @Nullable SpillSpace openSpillSpace(ExecutorConfig config) {
-    return config.spill().isEnabled()
+  private @Nullable SpillSpace openSpillSpace(ExecutionSettings settings) {
+    return settings.spill().isEnabled()
         ? registerForClose(
             SpillSpace.open(
-                config.spill().directories(),
-                config.spill().quotaBytes(),
-                config.spill().threads()))
+                settings.spill().directories(),
+                settings.spill().quotaBytes(),
+                settings.spill().threads()))
         : null;
   }
 
   /**
-   * Loads the Hadoop configuration. Of Hive's settings it keeps only the one that HDFS depends on,
-   * because the ORC library would apply the others.
+   * Loads the Hadoop configuration. From hive-site.xml it copies only the impersonation setting,
+   * because the ORC library would otherwise apply Hive's remaining settings.
    */
   private static Configuration loadHadoopConfiguration(Path confDirectory) {
     Configuration hadoop = new Configuration();
