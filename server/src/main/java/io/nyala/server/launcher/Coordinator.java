@@ -88,7 +88,10 @@ public final class Coordinator implements AutoCloseable {
   private static final long RECOVERY_INTERVAL_MILLIS = 60_000;
   private static final long METASTORE_RETRY_MILLIS = 500;
 
-  /** How long a statement may continue after its user has lost a right that it needs. */
+  /**
+   * Interval at which the rights of running statements are checked again. It bounds how long a
+   * statement can continue after its user has lost a required right.
+   */
   private static final long RIGHTS_CHECK_MILLIS = 500;
 
   private static final List<String> CLUSTER_FILES =
@@ -136,7 +139,7 @@ public final class Coordinator implements AutoCloseable {
     return coordinator;
   }
 
-  /** Returns the addresses of the ports, by the names that the process reports. */
+  /** Returns the addresses of the ports, by listener name, such as thrift and http. */
   public Map<String, String> endpoints() {
     return Map.copyOf(endpoints);
   }
@@ -298,8 +301,9 @@ public final class Coordinator implements AutoCloseable {
 
   /**
    * Completes or undoes writes that coordinators left unfinished when they died, now and
-   * periodically. Must run only after the port was bound: a second coordinator of the same name
-   * would otherwise interfere with the writes of the one that is running.
+   * periodically. Must run only after the Thrift port was bound, which proves that no other
+   * coordinator with the same name (host and port) is running. Recovery would interfere with the
+   * writes of such a coordinator.
    */
   private void recoverWrites(CoordinatorStorage storage) {
     runPeriodically(

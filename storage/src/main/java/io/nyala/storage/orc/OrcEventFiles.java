@@ -28,7 +28,7 @@ import org.apache.orc.impl.RecordReaderUtils;
 import org.apache.orc.impl.SchemaEvolution;
 
 /**
- * Opens the files of one table with updates through orc-core, so that a compaction can pass the
+ * Opens the files of one full ACID table through orc-core, so that a compaction can pass the
  * library's vectors from a reader to a writer. An event is an inserted row with its key, or the key
  * of a deleted row. Columns and time zones are resolved as {@link OrcReaders} resolves them for a
  * scan. Thread-safe.
@@ -37,7 +37,9 @@ public final class OrcEventFiles {
   /** Number of columns of an event before the row. */
   public static final int KEY_COLUMNS = 5;
 
-  /** Size in bytes of compressed chunks if the table names none; see {@link OrcFileWriter}. */
+  /**
+   * Size in bytes of compressed chunks if the table does not set one; see {@link OrcFileWriter}.
+   */
   private static final int CHUNK = 64 << 10;
 
   private final HdfsAccess hdfs;
@@ -133,7 +135,10 @@ public final class OrcEventFiles {
     return read(file, path, wholeRows(file));
   }
 
-  /** Reads the columns before the row from a file with keys, with the file's own schema. */
+  /**
+   * Reads only the first {@link #KEY_COLUMNS} columns of an event file, without the rows, using the
+   * file's own schema.
+   */
   public RecordReader readKeys(Reader file, Path path) throws IOException {
     boolean[] keys = new boolean[file.getSchema().getMaximumId() + 1];
     Arrays.fill(keys, 0, KEY_COLUMNS + 1, true);
@@ -178,7 +183,7 @@ public final class OrcEventFiles {
   }
 
   /**
-   * Begins a file of events with the table's {@code orc.*} properties.
+   * Creates a writer for a file of events with the table's {@code orc.*} properties.
    *
    * @param stream is closed by the writer; the caller closes it if the file is abandoned
    * @param proleptic the calendar of the dates that will be written

@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrcReaders {
   /**
-   * If the gap between two wanted streams is at most this long, the gap is read too instead of a
-   * second read.
+   * Two streams that are at most this many bytes apart are fetched with one read, including the gap
+   * between them.
    */
   private static final int MIN_SEEK_BYTES = 64 << 10;
 
@@ -111,7 +111,7 @@ public final class OrcReaders {
     }
   }
 
-  /** Returns the file's own columns. */
+  /** Returns the columns of the schema that is stored in the file. */
   public static List<FileField> fields(FileSystem fileSystem, Configuration hadoop, Split split)
       throws IOException {
     try (ReaderImpl file = checkedFile(fileSystem, split, options(fileSystem, hadoop, split))) {
@@ -277,7 +277,8 @@ public final class OrcReaders {
           memory,
           fileSystem instanceof CachedFileSystem cached ? cached : null);
     }
-    // rows cannot be numbered if orc-core skips some of them
+    // The search argument is not used if the scan needs row numbers, because they cannot be
+    // computed if orc-core skips rows.
     SearchArgument believed =
         argument != null
                 && !columns.contains(OrcLayout.ROW_NUMBER)
@@ -311,9 +312,9 @@ public final class OrcReaders {
 
   /**
    * Returns the greatest length of a literal that may be compared with the strings in a column of
-   * the file; -1 if no literal may be. ORC compares complete texts, but a VARCHAR column of the
-   * table truncates them. A literal that is shorter than the column compares the same way with
-   * both.
+   * the file; -1 if no literal may be. ORC compares complete strings, but a VARCHAR column of the
+   * table truncates them. A literal that is shorter than the column gives the same comparison
+   * result for the complete and the truncated string.
    */
   private static int maxLiteralLength(SchemaEvolution evolution, TypeDescription wanted) {
     TypeDescription stored = evolution.getFileType(wanted);
@@ -360,7 +361,7 @@ public final class OrcReaders {
     return !"false".equalsIgnoreCase(scan.tableParameters().get(POSITIONAL_KEY));
   }
 
-  /** Returns whether the file has no feature that Nyala's own decoders do not support. */
+  /** Returns whether the file uses only features that Nyala's own decoders support. */
   private static boolean isSupportedByOwnDecoders(ReaderImpl file) {
     return file.getColumnEncryptionKeys().length == 0
         && (file.getFileVersion() == OrcFile.Version.V_0_11

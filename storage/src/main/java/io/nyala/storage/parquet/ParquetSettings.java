@@ -39,7 +39,8 @@ record ParquetSettings(CompressionCodecName codec, long rowGroupBytes, ParquetPr
     ParquetProperties.Builder pages =
         ParquetProperties.builder()
             .withPageSize((int) Math.min(page, 1 << 30))
-            // otherwise a page has at least a hundred rows, however wide they are
+            // By default the library first checks the page size after 100 rows, which would make
+            // pages of wide rows too large.
             .withMinRowCountForPageSizeCheck(1)
             .withDictionaryEncoding(!"false".equalsIgnoreCase(properties.get(DICTIONARY)))
             .withBloomFilterEnabled("true".equalsIgnoreCase(properties.get(BLOOM_FILTER)));

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the row groups in a split of an RC file. A row group begins with a key, which has the sizes
- * of the columns and the lengths of their values. The columns follow, each compressed by itself.
- * Only the wanted ones are read. They are found by position, and one that the file lacks is NULL.
- * Values are decoded when they are first used, by the thread that uses them.
+ * of the columns and the lengths of their values. The columns follow, each compressed separately.
+ * Only the projected columns are read. Columns are matched by position, and a column that the file
+ * lacks is NULL. Values are decoded when they are first used, by the thread that uses them.
  */
 public final class RcFileReader implements FileReader {
   static final String COLUMN_COUNT_KEY = "hive.io.rcfile.column.number";
@@ -50,7 +50,7 @@ public final class RcFileReader implements FileReader {
   /** How values are written as text; null for LazyBinaryColumnarSerDe. */
   private final @Nullable TextLayout text;
 
-  /** For each column of the file, its position among the wanted columns, or -1. */
+  /** For each column of the file, its position among the projected columns, or -1. */
   private final int[] slots;
 
   private final int[] storedBytes;
@@ -94,7 +94,7 @@ public final class RcFileReader implements FileReader {
   /**
    * Opens a file.
    *
-   * @param memory charged with the wanted columns of the present row group
+   * @param memory the account that is charged for the projected columns of the current row group
    * @throws NyalaException CORRUPT_FILE, or NOT_SUPPORTED for an unknown codec
    */
   public static RcFileReader open(
@@ -186,7 +186,8 @@ public final class RcFileReader implements FileReader {
       storedBytes[column] = cursor.readCount();
       uncompressedBytes[column] = cursor.readCount();
       int start = cursor.skip(cursor.readCount());
-      // the first column confirms the number of rows even if no column is wanted
+      // The lengths of the first column are always decoded, to validate the row count even if no
+      // column is projected.
       if (slots[column] >= 0 || column == 0) {
         CellLengths cells = slots[column] >= 0 ? lengths[slots[column]] : new CellLengths();
         cells.begin(key.array(), start, cursor.position(), rows, uncompressedBytes[column]);

@@ -57,7 +57,9 @@ public final class TextReader implements FileReader {
   private final boolean sequenceFile;
   private long heldBackRows;
 
-  /** The number of empty records after the last one with text; counted in sequence files only. */
+  /**
+   * The number of empty records after the last non-empty record; counted in sequence files only.
+   */
   private long emptyRecords;
 
   private TextReader(
@@ -137,6 +139,8 @@ public final class TextReader implements FileReader {
     if (compressed) {
       stream = TextCompression.open(hadoop, path, file);
     } else if (start > 0) {
+      // Starts one byte early and skips one line below, so that a line that begins exactly at the
+      // start of the split is not lost.
       file.seek(start - 1);
       start--;
     }
@@ -192,8 +196,9 @@ public final class TextReader implements FileReader {
   }
 
   /**
-   * Returns the next rows before the footer. Hive skips no footer of a sequence file. Nyala skips
-   * only the empty records that its own writer may have put in the footer's place.
+   * Returns the next rows before the footer. Hive does not skip footers in sequence files. In such
+   * files, Nyala skips only the trailing empty records that its own writer may have written as a
+   * footer.
    */
   private @Nullable VectorBatch lastWithoutFooter() {
     long footer = sequenceFile ? Math.min(footerLines, emptyRecords) : footerLines;
@@ -233,7 +238,8 @@ public final class TextReader implements FileReader {
             Arrays.copyOf(lineStarts, count),
             Arrays.copyOf(lineEnds, count),
             lines.positionDescriber());
-    // without columns nothing would later check whether the lines are valid rows
+    // Parses at once if a footer may have to be cut off, or if the scan has no columns. Without
+    // columns, no lazy vector would ever trigger the check that the lines are valid rows.
     boolean now = footerLines > 0 || columns.isEmpty();
     Vector[] vectors = now ? read.columns() : read.lazyColumns();
     return new VectorBatch(count, offsetColumn < 0 ? vectors : withOffsets(vectors, count));
@@ -328,7 +334,7 @@ public final class TextReader implements FileReader {
   @Override
   public long bufferBytes() {
     long held = heldBack.stream().mapToLong(VectorBatch::retainedBytes).sum();
-    // the consumer may still use rows in the buffer before this one, so two buffers are counted
+    // Counts two buffers, because the consumer may still use rows in the previous buffer.
     return 2L * lines.buffer().length + held + 8L * batchSize * (columns.size() + 2);
   }
 
