@@ -176,8 +176,9 @@ public final class Coordinator implements AutoCloseable {
         storage
             .auditDirectory()
             .map(
-                place ->
-                    closeOnShutdown(new HdfsAuditCopies(hadoop, policies.audit(), place, name)));
+                directory ->
+                    closeOnShutdown(
+                        new HdfsAuditCopies(hadoop, policies.audit(), directory, name)));
     awaitMetastore(storage, startupTimeout);
     storage
         .hdfs()
@@ -186,7 +187,8 @@ public final class Coordinator implements AutoCloseable {
     awaitPolicies(policies, startupTimeout);
     ExecutionServices execution =
         closeOnShutdown(ExecutionServices.open(configuration, login, keytab, startupTimeout));
-    WarehouseCheck.start(configuration, storage, hdfsUser, found -> readableDirectories = found);
+    WarehouseCheck.start(
+        configuration, storage, hdfsUser, exposed -> readableDirectories = exposed);
 
     Owners owners = storage.catalog().metastore().owners();
     AccessControl accessControl = new OwnedAccess(policies.accessControl(), owners);
@@ -255,14 +257,14 @@ public final class Coordinator implements AutoCloseable {
                 new OwnedAccess(drafts, owners),
                 Session.withoutClient(identity, database, clock),
                 sql));
-    publish(execution.zooKeeper(), ServicePrincipal.parse(login.principal()), startupTimeout);
+    publishPorts(execution.zooKeeper(), ServicePrincipal.parse(login.principal()), startupTimeout);
   }
 
   /**
    * Publishes the ports for service discovery. This is the last step of the start, because clients
    * connect immediately.
    */
-  private void publish(
+  private void publishPorts(
       ZooKeeperConnection zooKeeper, ServicePrincipal principal, Duration startupTimeout) {
     Map<String, Integer> ports = new HashMap<>();
     endpoints.forEach(
@@ -321,12 +323,14 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /** Runs a task periodically on its own thread, until the coordinator is closed. */
-  private void runPeriodically(String name, long firstMillis, long pauseMillis, Runnable task) {
-    ScheduledExecutorService repeated =
+  private void runPeriodically(
+      String name, long initialDelayMillis, long pauseMillis, Runnable task) {
+    ScheduledExecutorService scheduler =
         Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name));
-    closeOnShutdown(repeated::shutdownNow);
+    closeOnShutdown(scheduler::shutdownNow);
     var unused =
-        repeated.scheduleWithFixedDelay(task, firstMillis, pauseMillis, TimeUnit.MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(
+            task, initialDelayMillis, pauseMillis, TimeUnit.MILLISECONDS);
   }
 
   private void awaitPolicies(PolicyEnforcement policies, Duration startupTimeout)

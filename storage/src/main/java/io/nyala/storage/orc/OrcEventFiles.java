@@ -40,7 +40,7 @@ public final class OrcEventFiles {
   /**
    * Size in bytes of compressed chunks if the table does not set one; see {@link OrcFileWriter}.
    */
-  private static final int CHUNK = 64 << 10;
+  private static final int DEFAULT_CHUNK_BYTES = 64 << 10;
 
   private final HdfsAccess hdfs;
   private final StorageConfig config;
@@ -115,7 +115,7 @@ public final class OrcEventFiles {
 
   /** Returns whether a column has another type in the file than in the table. */
   public boolean converts(Reader file) {
-    Reader.Options options = wholeRows(file);
+    Reader.Options options = optionsForWholeRows(file);
     SchemaEvolution evolution = new SchemaEvolution(file.getSchema(), options.getSchema(), options);
     for (int id = 0; id <= options.getSchema().getMaximumId(); id++) {
       TypeDescription stored = evolution.getFileType(id);
@@ -132,7 +132,7 @@ public final class OrcEventFiles {
    * {@link #rowSchema}.
    */
   public RecordReader readRows(Reader file, Path path) throws IOException {
-    return read(file, path, wholeRows(file));
+    return read(file, path, optionsForWholeRows(file));
   }
 
   /**
@@ -145,7 +145,7 @@ public final class OrcEventFiles {
     return read(file, path, file.options().schema(file.getSchema()).include(keys));
   }
 
-  private Reader.Options wholeRows(Reader file) {
+  private Reader.Options optionsForWholeRows(Reader file) {
     return file.options()
         .schema(hasKeys(file) ? events : rows)
         .isSchemaEvolutionCaseAware(false)
@@ -204,7 +204,7 @@ public final class OrcEventFiles {
             CompressionKind.valueOf(config.write().orcCompression().toUpperCase(Locale.ROOT)));
       }
       if (!properties.containsKey("orc.compress.size")) {
-        options.bufferSize(CHUNK);
+        options.bufferSize(DEFAULT_CHUNK_BYTES);
       }
       long stripe =
           properties.containsKey("orc.stripe.size")

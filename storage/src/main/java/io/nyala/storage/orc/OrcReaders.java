@@ -89,12 +89,13 @@ public final class OrcReaders {
       MemoryContext memory)
       throws IOException {
     OrcFile.ReaderOptions options = options(fileSystem, hadoop, split);
-    ReaderImpl file = checkedFile(fileSystem, split, options);
-    List<ScanColumn> numbers = RowNumbers.areIn(scan) ? List.of(RowNumbers.COLUMN) : List.of();
+    ReaderImpl file = openCheckedFile(fileSystem, split, options);
+    List<ScanColumn> rowNumberColumns =
+        RowNumbers.areIn(scan) ? List.of(RowNumbers.COLUMN) : List.of();
     try {
       StripeCheck.check(options.getOrcTail(), split.path());
       return split.versions().isEmpty()
-          ? open(file, fileSystem, config, scan, split, numbers, batchSize, memory)
+          ? open(file, fileSystem, config, scan, split, rowNumberColumns, batchSize, memory)
           : openVersioned(
               file,
               fileSystem,
@@ -114,7 +115,7 @@ public final class OrcReaders {
   /** Returns the columns of the schema that is stored in the file. */
   public static List<FileField> fields(FileSystem fileSystem, Configuration hadoop, Split split)
       throws IOException {
-    try (ReaderImpl file = checkedFile(fileSystem, split, options(fileSystem, hadoop, split))) {
+    try (ReaderImpl file = openCheckedFile(fileSystem, split, options(fileSystem, hadoop, split))) {
       return OrcFields.of(file.getSchema());
     }
   }
@@ -128,7 +129,7 @@ public final class OrcReaders {
         .convertToProlepticGregorian(true);
   }
 
-  private static ReaderImpl checkedFile(
+  private static ReaderImpl openCheckedFile(
       FileSystem fileSystem, Split split, OrcFile.ReaderOptions options) throws IOException {
     try {
       return openFile(fileSystem, split, options);
@@ -137,7 +138,8 @@ public final class OrcReaders {
     }
   }
 
-  private static ReaderImpl reader(Split split, OrcFile.ReaderOptions options) throws IOException {
+  private static ReaderImpl createReader(Split split, OrcFile.ReaderOptions options)
+      throws IOException {
     Path path = new Path(split.path());
     return split.isAlwaysGregorian()
         ? CountingRecordReader.gregorianFile(path, options)
@@ -148,12 +150,12 @@ public final class OrcReaders {
   private static ReaderImpl openFile(
       FileSystem fileSystem, Split split, OrcFile.ReaderOptions options) throws IOException {
     if (!(fileSystem instanceof CachedFileSystem cached)) {
-      return reader(split, options);
+      return createReader(split, options);
     }
     if (cached.footer() instanceof OrcTail tail) {
-      return reader(split, options.orcTail(tail));
+      return createReader(split, options.orcTail(tail));
     }
-    ReaderImpl file = reader(split, options);
+    ReaderImpl file = createReader(split, options);
     OrcTail tail = options.getOrcTail();
     if (tail != null && file.getColumnEncryptionKeys().length == 0) {
       cached.cacheFooter(tail, PARSED_TAIL_SIZE_FACTOR * tail.getFileTail().getSerializedSize());
@@ -228,50 +230,55 @@ public final class OrcReaders {
             .useZeroCopy(false)
             .skipCorruptRecords(false);
     SchemaEvolution evolution = new SchemaEvolution(file.getSchema(), schema, options);
-    ToIntFunction<ScanColumn> longest = column -> maxLiteralLength(evolution, layout.type(column));
-    SearchArgument argument = OrcSearchArguments.of(scan, longest);
+    ToIntFunction<ScanColumn> maxLiteralLength =
+        column -> maxLiteralLength(evolution, layout.type(column));
+    SearchArgument argument = OrcSearchArguments.of(scan, maxLiteralLength);
     if (argument != null) {
       options.searchArgument(argument, layout.table().getFieldNames().toArray(new String[0]));
     }
     TrustedStatistics trusted = new TrustedStatistics(file);
     if (config.read().ownOrcDecoders() && isSupportedByOwnDecoders(file)) {
       StoredColumns stored = new StoredColumns(file, evolution);
-      List<@Nullable StoredColumn> own = new ArrayList<>();
-      BitSet others = new BitSet();
+      List<@Nullable StoredColumn> ownDecoderColumns = new ArrayList<>();
+      BitSet libraryColumns = new BitSet();
       for (int i = 0; i < columns.size(); i++) {
         if (columns.get(i).equals(OrcLayout.ROW_NUMBER)) {
-          own.add(null);
+          ownDecoderColumns.add(null);
           continue;
         }
-        TypeDescription wanted = layout.type(columns.get(i));
-        boolean isThere = evolution.getFileType(wanted) != null;
-        own.add(isThere ? stored.find(wanted, columns.get(i).type()) : null);
-        others.set(i, isThere && own.get(i) == null);
+        TypeDescription tableType = layout.type(columns.get(i));
+        boolean existsInFile = evolution.getFileType(tableType) != null;
+        ownDecoderColumns.add(existsInFile ? stored.find(tableType, columns.get(i).type()) : null);
+        libraryColumns.set(i, existsInFile && ownDecoderColumns.get(i) == null);
       }
       return new StreamOrcReader(
           split,
           file,
           dataReader(file, config, fileSystem, split),
           columns,
-          own,
+          ownDecoderColumns,
           evolution,
           argument,
           trusted,
           argument == null
               ? null
               : new StripeFilter(
-                  file, trusted, evolution, argument, OrcSearchArguments.negationOf(scan, longest)),
-          others.isEmpty()
+                  file,
+                  trusted,
+                  evolution,
+                  argument,
+                  OrcSearchArguments.negationOf(scan, maxLiteralLength)),
+          libraryColumns.isEmpty()
               ? null
               : new LibraryColumns(
                   file,
                   options
                       .clone()
                       .searchArgument(null, null)
-                      .include(includedColumns(layout, others)),
+                      .include(includedColumns(layout, libraryColumns)),
                   () -> dataReader(file, config, fileSystem, split),
                   layout,
-                  others,
+                  libraryColumns,
                   batchSize),
           batchSize,
           memory,
@@ -279,19 +286,19 @@ public final class OrcReaders {
     }
     // The search argument is not used if the scan needs row numbers, because they cannot be
     // computed if orc-core skips rows.
-    SearchArgument believed =
+    SearchArgument trustedArgument =
         argument != null
                 && !columns.contains(OrcLayout.ROW_NUMBER)
                 && isRowIndexTrusted(file, trusted, evolution, argument)
             ? argument
             : null;
-    if (believed == null) {
+    if (trustedArgument == null) {
       options.searchArgument(null, null);
     }
     CountingDataReader data = dataReader(file, config, fileSystem, split);
     try {
       options.dataReader(data);
-      return OrcReader.open(file, data, layout, split, options, believed, batchSize);
+      return OrcReader.open(file, data, layout, split, options, trustedArgument, batchSize);
     } catch (IOException | RuntimeException e) {
       data.close();
       throw e;
@@ -316,17 +323,17 @@ public final class OrcReaders {
    * table truncates them. A literal that is shorter than the column gives the same comparison
    * result for the complete and the truncated string.
    */
-  private static int maxLiteralLength(SchemaEvolution evolution, TypeDescription wanted) {
-    TypeDescription stored = evolution.getFileType(wanted);
-    if (stored == null || wanted.getCategory() != Category.VARCHAR) {
+  private static int maxLiteralLength(SchemaEvolution evolution, TypeDescription tableType) {
+    TypeDescription stored = evolution.getFileType(tableType);
+    if (stored == null || tableType.getCategory() != Category.VARCHAR) {
       return Integer.MAX_VALUE;
     }
     return switch (stored.getCategory()) {
       case VARCHAR ->
-          stored.getMaxLength() <= wanted.getMaxLength()
+          stored.getMaxLength() <= tableType.getMaxLength()
               ? Integer.MAX_VALUE
-              : wanted.getMaxLength() - 1;
-      case STRING -> wanted.getMaxLength() - 1;
+              : tableType.getMaxLength() - 1;
+      case STRING -> tableType.getMaxLength() - 1;
       default -> -1;
     };
   }

@@ -46,9 +46,9 @@ record ParquetSettings(CompressionCodecName codec, long rowGroupBytes, ParquetPr
             .withBloomFilterEnabled("true".equalsIgnoreCase(properties.get(BLOOM_FILTER)));
     for (Column column : write.columns()) {
       String name = column.name();
-      String wanted = properties.get(BLOOM_FILTER + "#" + name);
-      if (wanted != null) {
-        pages.withBloomFilterEnabled(name, "true".equalsIgnoreCase(wanted));
+      String bloomFilterSetting = properties.get(BLOOM_FILTER + "#" + name);
+      if (bloomFilterSetting != null) {
+        pages.withBloomFilterEnabled(name, "true".equalsIgnoreCase(bloomFilterSetting));
       }
       if (properties.containsKey(BLOOM_FILTER_VALUES + name)) {
         pages.withBloomFilterNDV(name, positiveNumber(properties, BLOOM_FILTER_VALUES + name, 1));
@@ -72,10 +72,11 @@ record ParquetSettings(CompressionCodecName codec, long rowGroupBytes, ParquetPr
     };
   }
 
-  private static long positiveNumber(Map<String, String> properties, String key, long otherwise) {
+  private static long positiveNumber(
+      Map<String, String> properties, String key, long defaultValue) {
     String text = properties.get(key);
     if (text == null) {
-      return otherwise;
+      return defaultValue;
     }
     try {
       long value = Long.parseLong(text.trim());

@@ -48,7 +48,7 @@ public final class RcFileReader implements FileReader {
   private final ZoneId zone;
 
   /** How values are written as text; null for LazyBinaryColumnarSerDe. */
-  private final @Nullable TextLayout text;
+  private final @Nullable TextLayout textLayout;
 
   /** For each column of the file, its position among the projected columns, or -1. */
   private final int[] slots;
@@ -71,7 +71,7 @@ public final class RcFileReader implements FileReader {
     this.batchSize = context.batchSize();
     this.zone = context.constants().zone();
     StorageFormat storage = split.storage().withTableParameters(scan.tableParameters());
-    this.text = BinaryColumnTypes.isBinaryColumnar(storage) ? null : TextLayout.of(storage);
+    this.textLayout = BinaryColumnTypes.isBinaryColumnar(storage) ? null : TextLayout.of(storage);
     this.slots = new int[countColumns()];
     Arrays.fill(slots, -1);
     for (int slot = 0; slot < columns.size(); slot++) {
@@ -157,23 +157,23 @@ public final class RcFileReader implements FileReader {
       throw new DamagedRecordException("its key has another length than it declares");
     }
     int rows = readKey();
-    long stored = Arrays.stream(storedBytes).asLongStream().sum();
-    if (stored != (long) groupLength - keyLength) {
+    long totalStoredBytes = Arrays.stream(storedBytes).asLongStream().sum();
+    if (totalStoredBytes != (long) groupLength - keyLength) {
       throw new DamagedRecordException("its columns have another length than it declares");
     }
-    in.requireRemaining(stored);
-    long wanted = 0;
+    in.requireRemaining(totalStoredBytes);
+    long projectedBytes = 0;
     for (int column = 0; column < slots.length; column++) {
       if (slots[column] >= 0 && uncompressedBytes[column] > 0) {
         readColumn(column);
-        wanted += uncompressedBytes[column];
+        projectedBytes += uncompressedBytes[column];
       } else {
         in.skip(storedBytes[column]);
       }
     }
     Arrays.fill(consumedBytes, 0);
     rowsLeft = rows;
-    batchRows = memory.batchRows(batchSize, wanted, rows);
+    batchRows = memory.batchRows(batchSize, projectedBytes, rows);
     rowGroupCount++;
   }
 
@@ -232,9 +232,10 @@ public final class RcFileReader implements FileReader {
         column.type().physical(),
         () -> {
           try {
-            return text == null
+            return textLayout == null
                 ? new BinaryCellReader().read(column.type(), data, starts, sizes)
-                : new TextColumns(text, zone).parse(column.type(), data, starts, sizes, count);
+                : new TextColumns(textLayout, zone)
+                    .parse(column.type(), data, starts, sizes, count);
           } catch (DamagedRecordException e) {
             throw invalidColumnError(column, offset, e);
           }

@@ -104,7 +104,7 @@ public final class TextReader implements FileReader {
       LineSource lines =
           split.storage().kind() == StorageFormat.Kind.SEQUENCE
               ? new SequenceLines(file, split, config)
-              : lines(file, hadoop, config, scan, split);
+              : openLines(file, hadoop, config, scan, split);
       return new TextReader(lines, config, scan, split, context);
     } catch (IOException | RuntimeException e) {
       file.close();
@@ -125,7 +125,7 @@ public final class TextReader implements FileReader {
         context);
   }
 
-  private static LineSource lines(
+  private static LineSource openLines(
       FSDataInputStream file,
       Configuration hadoop,
       StorageConfig config,
@@ -240,8 +240,8 @@ public final class TextReader implements FileReader {
             lines.positionDescriber());
     // Parses at once if a footer may have to be cut off, or if the scan has no columns. Without
     // columns, no lazy vector would ever trigger the check that the lines are valid rows.
-    boolean now = footerLines > 0 || columns.isEmpty();
-    Vector[] vectors = now ? read.columns() : read.lazyColumns();
+    boolean parseEagerly = footerLines > 0 || columns.isEmpty();
+    Vector[] vectors = parseEagerly ? read.columns() : read.lazyColumns();
     return new VectorBatch(count, offsetColumn < 0 ? vectors : withOffsets(vectors, count));
   }
 
@@ -272,10 +272,10 @@ public final class TextReader implements FileReader {
     }
 
     Vector[] columns() {
-      Vector[] present = parsedColumns;
-      if (present == null) {
+      Vector[] result = parsedColumns;
+      if (result == null) {
         try {
-          present = format.read(data, starts, ends, starts.length);
+          result = format.read(data, starts, ends, starts.length);
         } catch (MalformedLineException e) {
           throw new NyalaException(
               ErrorCode.CORRUPT_FILE,
@@ -286,9 +286,9 @@ public final class TextReader implements FileReader {
                   + ": "
                   + e.getMessage());
         }
-        parsedColumns = present;
+        parsedColumns = result;
       }
-      return present;
+      return result;
     }
   }
 
@@ -333,9 +333,9 @@ public final class TextReader implements FileReader {
 
   @Override
   public long bufferBytes() {
-    long held = heldBack.stream().mapToLong(VectorBatch::retainedBytes).sum();
+    long heldBackBytes = heldBack.stream().mapToLong(VectorBatch::retainedBytes).sum();
     // Counts two buffers, because the consumer may still use rows in the previous buffer.
-    return 2L * lines.buffer().length + held + 8L * batchSize * (columns.size() + 2);
+    return 2L * lines.buffer().length + heldBackBytes + 8L * batchSize * (columns.size() + 2);
   }
 
   @Override
