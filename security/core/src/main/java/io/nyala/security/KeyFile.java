@@ -31,9 +31,9 @@ public final class KeyFile {
   /**
    * Reads the key.
    *
-   * @param key configuration key that names the file, for error messages
-   * @throws NyalaException INVALID_CONFIGURATION if the file is missing, holds no key, or can be
-   *     read by others than its owner
+   * @param key configuration key whose value is the path of the file, for error messages
+   * @throws NyalaException INVALID_CONFIGURATION if the file is missing, holds no key, or is
+   *     accessible to users other than its owner
    */
   public static byte[] read(ConfigKey<String> key, Path file) {
     try {

@@ -4,8 +4,9 @@ import io.nyala.spi.config.ConfigKey;
 import java.util.List;
 
 /**
- * Configuration keys of the policy admin. They are here, and not beside the policy admin, because
- * {@code nyala config} prints the keys of all processes from the coordinator's class path.
+ * Configuration keys of the policy admin. They are declared in this module, and not in the policy
+ * admin's module, because {@code nyala config} prints the keys of all processes with only the
+ * coordinator's class path.
  */
 public final class PolicyAdminKeys {
   private PolicyAdminKeys() {}

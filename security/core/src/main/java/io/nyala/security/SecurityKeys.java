@@ -161,20 +161,20 @@ public final class SecurityKeys {
           "Whether audit records also go to the logger nyala.audit, from where log4j2.xml can send"
               + " them elsewhere.");
 
-  /** Keys that coordinators and the policy admin read. */
+  /** The key of the working directory, which coordinators and the policy admin read. */
   public static final List<ConfigKey<?>> DIRECTORY = List.of(WORK_DIR);
 
-  /** Keys that coordinators and executors read. */
+  /** Keys of the service's credentials, which coordinators and executors read. */
   public static final List<ConfigKey<?>> SERVICE =
       List.of(KERBEROS_PRINCIPAL, KERBEROS_KEYTAB, DECISION_KEY_FILE);
 
-  /** Keys that coordinators and the policy admin read. */
+  /** Keys of Kerberos over HTTP, which coordinators and the policy admin read. */
   public static final List<ConfigKey<?>> HTTP = List.of(HTTP_PRINCIPAL, HTTP_KEYTAB, AUTH_TO_LOCAL);
 
-  /** Keys that coordinators and the policy admin read. */
+  /** Keys of the group lookup, which coordinators and the policy admin read. */
   public static final List<ConfigKey<?>> GROUPS = List.of(GROUP_PROVIDER, GROUP_STATIC_MAPPING);
 
-  /** Keys that coordinators read. */
+  /** Keys of policy enforcement, which only coordinators read. */
   public static final List<ConfigKey<?>> ENFORCEMENT =
       List.of(
           POLICY_ADMIN_URL,
@@ -183,10 +183,10 @@ public final class SecurityKeys {
           POLICY_MAX_STALENESS_MILLIS,
           POLICY_LOOKUP_TABLES);
 
-  /** Keys that coordinators and the policy admin read. */
+  /** Keys of the policy download that both coordinators and the policy admin read. */
   public static final List<ConfigKey<?>> POLICY = List.of(POLICY_SERVICE, POLICY_ADMIN_CLEARTEXT);
 
-  /** Keys that all processes read. */
+  /** Keys of the audit log, which all processes read. */
   public static final List<ConfigKey<?>> AUDIT =
       List.of(AUDIT_QUEUE, AUDIT_FULL, AUDIT_FILE_BYTES, AUDIT_FILES, AUDIT_STATEMENTS, AUDIT_LOG);
 

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies files of lines from the local disk to HDFS while they grow. A copy is always a prefix of
- * its file, byte for byte. Its length is therefore enough to continue copying, even if the process
- * or the machine was killed in the middle. Thread-safe. Blocks on HDFS.
+ * Copies line-oriented files from the local disk to HDFS while the files grow. A copy is always a
+ * prefix of its source file, byte for byte. Copying can therefore resume at the length of the copy,
+ * even after the process or the machine was killed during a write. Thread-safe. Blocks on HDFS.
  */
 final class AppendOnlyFileCopies {
   private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFileCopies.class);
@@ -42,7 +42,7 @@ final class AppendOnlyFileCopies {
   private final Path target;
   private final Function<String, Optional<String>> subdirectoryOf;
 
-  /** Number of bytes of each file that are in its copy. */
+  /** Number of bytes that were already copied, by name of the source file. */
   private final Map<String, Long> copiedBytes = new ConcurrentHashMap<>();
 
   /**
@@ -78,7 +78,7 @@ final class AppendOnlyFileCopies {
       } catch (NoSuchFileException e) {
         copiedBytes.remove(name(file)); // The file was deleted in the meantime.
       } catch (IOException e) {
-        copiedBytes.remove(name(file)); // The next attempt asks HDFS how much has arrived.
+        copiedBytes.remove(name(file)); // The next attempt reads the length of the copy from HDFS.
         throw e;
       }
     }
@@ -119,7 +119,8 @@ final class AppendOnlyFileCopies {
   }
 
   /**
-   * Returns the length of the copy that a previous process made, after HDFS has closed the file.
+   * Returns the length of a copy that a previous process or attempt wrote; -1 if there is no copy.
+   * First recovers the HDFS lease and waits until the NameNode has closed the file.
    */
   private long recoverLength(Path copy) throws IOException {
     FileStatus status;
@@ -150,7 +151,10 @@ final class AppendOnlyFileCopies {
     }
   }
 
-  /** Copies the new lines and returns the new length of the copy. */
+  /**
+   * Appends the complete lines after the byte offset {@code from} to the copy, and returns the new
+   * length of the copy. An offset of -1 means that the copy does not exist yet.
+   */
   private long append(java.nio.file.Path file, Path copy, long from) throws IOException {
     long done = Math.max(0, from);
     try (FileChannel in = FileChannel.open(file)) {

@@ -37,8 +37,8 @@ public final class AuditArchive {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * How far records in a file may be out of order. Records get their time before they wait for the
-   * disk.
+   * Maximum time by which records in a file are out of order. A record gets its timestamp before it
+   * is queued for writing.
    */
   private static final Duration MAX_TIME_SKEW = Duration.ofMinutes(1);
 
@@ -118,7 +118,7 @@ public final class AuditArchive {
     for (FileStatus file : listFilesSince(since)) {
       if (found.size() == limit
           && Instant.ofEpochMilli(file.getModificationTime()).isBefore(found.firstKey().time())) {
-        break; // The following files have no newer records either.
+        break; // The remaining files are older, so they have no newer records.
       }
       readFromTheEnd(
           file,
@@ -160,7 +160,8 @@ public final class AuditArchive {
    * that was deleted in the meantime has no lines.
    */
   private boolean read(FileStatus file, Predicate<String> reader) {
-    // A killed process may have written half a character, which the JDK's own readers refuse.
+    // A killed process may have written half a character, which Files.newBufferedReader rejects.
+    // InputStreamReader replaces it.
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(open(file), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -221,7 +222,8 @@ public final class AuditArchive {
   }
 
   /**
-   * Creates the error. Its cause is only logged, because it contains names of hosts and accounts.
+   * Creates the error for a file or directory that cannot be read. The message omits the cause,
+   * which is only logged, because the cause contains names of hosts and accounts.
    */
   private static NyalaException unreadableError(Path place, Exception cause) {
     boolean local = "file".equals(place.toUri().getScheme());

@@ -16,7 +16,7 @@ import java.util.Locale;
 /**
  * Writes an {@link AuditRecord} as a line of JSON. The line has the members of Ranger's own audit
  * events ({@code AuthzAuditEvent}), so that tools for Ranger can read it, and a few additional
- * members. Times are in UTC. Texts that a user can make arbitrarily long are cut.
+ * members. Times are in UTC. Strings that a user can make arbitrarily long are truncated.
  *
  * @param service Ranger service whose policies decided
  * @param host name of the host on which the process runs
@@ -26,7 +26,7 @@ record AuditEvent(String service, String host, StatementText statements) {
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
-  /** Id of the service definition {@code hive}. */
+  /** Id of Ranger's service definition for Hive. */
   private static final int HIVE_SERVICE_DEFINITION_ID = 3;
 
   private static final int MAX_TEXT_LENGTH = 16 << 10;
@@ -109,8 +109,8 @@ record AuditEvent(String service, String host, StatementText statements) {
   }
 
   /**
-   * Returns the event with the names that {@link AuditRecord} uses, for the inquiries of the policy
-   * admin.
+   * Converts an event from Ranger's field names to the field names that the policy admin's audit
+   * search returns, which resemble those of {@link AuditRecord}.
    */
   static ObjectNode read(JsonNode event) {
     ObjectNode entry = JsonNodeFactory.instance.objectNode();

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Writes audit records as JSON lines on a thread of its own.
  *
  * <p>The queue of records is bounded. If it is full, callers wait or are refused, depending on the
- * configuration. If the disk does not accept records, all callers are refused. Nothing is therefore
- * allowed without a record. {@link #close} returns after all accepted records were written.
+ * configuration. If the disk does not accept records, all callers are refused. Every permitted
+ * access therefore has a record. {@link #close} returns after all accepted records were written.
  * Thread-safe.
  */
 public final class AuditFile implements AuditLog, AutoCloseable {
@@ -48,14 +48,17 @@ public final class AuditFile implements AuditLog, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
 
-  /** Receives the lines too, so that the logging configuration can send them elsewhere. */
+  /**
+   * Optionally receives a copy of each line, so that the logging configuration can forward the
+   * lines to other systems.
+   */
   private static final Logger AUDIT_LOGGER = LoggerFactory.getLogger("nyala.audit");
 
   private static final Pattern FILE_NAME =
       Pattern.compile("audit-(\\d{4})(\\d\\d)(\\d\\d)T\\d+Z\\.jsonl");
   private static final int MAX_BATCH_SIZE = 512;
 
-  /** Time limit for writing the last records. Only a disk that does not answer needs this long. */
+  /** Time limit for writing the last records. The limit is reached only if the disk hangs. */
   private static final long CLOSE_TIMEOUT_MILLIS = 30_000;
 
   private static final JsonFactory JSON = new JsonFactory();
@@ -68,8 +71,8 @@ public final class AuditFile implements AuditLog, AutoCloseable {
   private final Thread writer;
 
   /**
-   * Random prefix of the ids of records. Together with a number it identifies a record among those
-   * of all processes.
+   * Random prefix of the ids of records. The prefix and the sequence number together are unique
+   * across processes.
    */
   private final String idPrefix =
       Long.toString(new SecureRandom().nextLong() >>> 1, Character.MAX_RADIX);
@@ -175,9 +178,10 @@ public final class AuditFile implements AuditLog, AutoCloseable {
   }
 
   /**
-   * Restricts the deletion of old files to those that are also kept elsewhere.
+   * Restricts the deletion of old files to files that have a copy elsewhere, such as in HDFS.
    *
-   * @param keptElsewhere called on the writer's thread; must not block
+   * @param keptElsewhere returns whether a file has a copy; called on the writer's thread and must
+   *     not block
    */
   public void restrictDeletionTo(Predicate<Path> keptElsewhere) {
     isKeptElsewhere = keptElsewhere;

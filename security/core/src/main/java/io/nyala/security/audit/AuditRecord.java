@@ -3,7 +3,8 @@ package io.nyala.security.audit;
 import java.util.List;
 
 /**
- * One recorded decision. Row filters and masks are recorded as digests.
+ * One recorded decision. A row filter is recorded as a digest, and masks as the names of the masked
+ * columns.
  *
  * @param timeMillis epoch milliseconds
  * @param realUser the user who impersonated {@code user}; empty without impersonation
@@ -19,8 +20,8 @@ import java.util.List;
  * @param reason short reason of the decision
  * @param filterDigest SHA-256 in hex of the applied row filter, empty without one
  * @param maskedColumns columns that are masked
- * @param statement text of the statement, as far as it may be recorded; otherwise empty
- * @param count number of events of the same kind that the record stands for
+ * @param statement text of the statement, or empty if the text is not to be recorded
+ * @param count number of events of the same kind that the record represents
  */
 public record AuditRecord(
     long timeMillis,
@@ -49,8 +50,8 @@ public record AuditRecord(
   }
 
   /**
-   * Creates the record of an access to a table, to some of its columns, or to the object that the
-   * path names.
+   * Creates the record of a single access, without a statement text. The resource type is
+   * {@code @column} if columns are given, and {@code @table} otherwise.
    */
   public AuditRecord(
       long timeMillis,

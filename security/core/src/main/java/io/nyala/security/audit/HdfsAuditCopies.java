@@ -24,15 +24,21 @@ import org.slf4j.LoggerFactory;
 public final class HdfsAuditCopies implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HdfsAuditCopies.class);
 
-  /** Seconds between two copies. Records of this period are lost if the machine is lost. */
+  /**
+   * Seconds between two copy runs. If the machine fails, the records since the last run are missing
+   * in HDFS.
+   */
   private static final long INTERVAL_SECONDS = 10;
 
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Time limit for the last copy. A process has ten seconds to stop. */
+  /**
+   * Time limit for the copy run at shutdown. It is short because the whole process must stop within
+   * ten seconds.
+   */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Prefix of the names of the directories, which is followed by the day. */
+  /** Prefix of the name of each daily directory. The date follows the prefix. */
   static final String DAY_PREFIX = AuditTable.DAY.name() + "=";
 
   private final Configuration hadoopConfiguration;
@@ -47,8 +53,8 @@ public final class HdfsAuditCopies implements AutoCloseable {
    *
    * @param hadoopConfiguration configuration of the cluster's file systems
    * @param directory target directory in HDFS
-   * @param process name that identifies this process among all that copy there; it must stay the
-   *     same after a restart
+   * @param process name that identifies this process among all processes that copy to the
+   *     directory; it must stay the same after a restart
    */
   public HdfsAuditCopies(
       Configuration hadoopConfiguration, AuditFile audit, Path directory, String process) {
@@ -70,7 +76,7 @@ public final class HdfsAuditCopies implements AutoCloseable {
     try {
       copies.copyNewLines();
     } catch (IOException | RuntimeException e) {
-      // Hadoop appends the stack traces of remote errors to its messages.
+      // Logs only the first line, because Hadoop appends remote stack traces to its messages.
       LOG.warn(
           "Audit files cannot be copied to {} now. Trying again later: {}",
           directory,

@@ -6,14 +6,14 @@ import java.util.List;
 
 /**
  * Records logins in the audit log. Anybody can cause refused logins, so their records never wait
- * for the disk. Only a few refusals per second are recorded individually. The others are counted,
- * and the next record contains their number. Thread-safe.
+ * for the disk. Only a few refusals per second are recorded individually. Further refusals are only
+ * counted, and the next record contains the count. Thread-safe.
  */
 public final class LoginAudit {
   private static final int MAX_REASON_LENGTH = 300;
   private static final String ACTION = "login";
 
-  /** A client that is refused has no user name yet. */
+  /** The key under which refused logins are counted. A refused client has no user name. */
   private static final String UNKNOWN_USER = "";
 
   private final AuditLog audit;

@@ -38,8 +38,8 @@ public final class RefusalLimit {
    *
    * @param who name of a known user. Names that unknown clients choose must not be used, because
    *     each name takes memory.
-   * @return the number of refusals that a record written now must stand for; 0 if no record is to
-   *     be written
+   * @return the event count for the record that the caller writes now, including earlier unrecorded
+   *     refusals; 0 if the caller must not write a record
    */
   public synchronized long count(String who) {
     long now = clock.millis() / 1000;
@@ -59,7 +59,7 @@ public final class RefusalLimit {
     return total;
   }
 
-  /** Returns refusals to the counter, if their record could not be written. */
+  /** Adds refusals back to the unrecorded count after their record could not be written. */
   public synchronized void returnUnrecorded(String who, long count) {
     counts.computeIfAbsent(who, name -> new RefusalCount()).unrecorded += count;
   }

@@ -59,7 +59,7 @@ final class RotatingFile implements AutoCloseable {
     this.mayDelete = mayDelete;
   }
 
-  /** Appends complete lines. They are written to the same file. */
+  /** Appends complete lines. All lines of one call are written to the same file. */
   void append(byte[] lines) throws IOException {
     Instant now = clock.instant();
     FileChannel out = channel;

@@ -74,7 +74,7 @@ public final class BearerScheme implements HttpScheme {
   }
 
   /**
-   * @throws NyalaException INVALID_CONFIGURATION without keys or audience
+   * @throws NyalaException INVALID_CONFIGURATION if the key set or the audience is not configured
    */
   public static BearerScheme of(SiteConfiguration configuration, InstantSource clock) {
     if (configuration.get(JwtKeys.KEY_SET).isEmpty()) {
@@ -113,7 +113,8 @@ public final class BearerScheme implements HttpScheme {
       }
       return new Accepted(
           new Proof(Authority.JWT, user), Optional.empty(), claims.getExpirationTime().toInstant());
-    } catch (ExpiredJWTException e) { // This is reached only if the signature is valid.
+      // The client may be told the reason, because expiry is checked only after the signature.
+    } catch (ExpiredJWTException e) {
       throw new RefusedException(
           "the token has expired", "the token has expired; request a new one");
     } catch (ParseException | BadJOSEException | JOSEException e) {

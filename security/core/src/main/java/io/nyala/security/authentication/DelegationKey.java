@@ -11,8 +11,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Reads the key of delegation tokens. Whoever has this key can log in as any user. It is therefore
- * separate from the key of access decisions, which executors have.
+ * Reads the key of delegation tokens. Anyone who has this key can log in as any user. It must
+ * therefore differ from the key that signs access decisions, which executors can read.
  */
 public final class DelegationKey {
   private DelegationKey() {}

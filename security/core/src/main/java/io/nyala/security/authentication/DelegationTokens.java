@@ -42,9 +42,10 @@ public final class DelegationTokens {
   private final SecureRandom randomness = new SecureRandom();
 
   /**
-   * The register of valid tokens. All coordinators share it, and it survives their restarts.
-   * Thread-safe. Methods throw {@link NyalaException} on failure. The id of a token consists of the
-   * id of its owner, a slash, and the digest of its identifier, all in hexadecimal digits.
+   * Stores the ids of valid tokens with their expiry times. All coordinators share this store, and
+   * it survives their restarts. Thread-safe. Methods throw {@link NyalaException} on failure. The
+   * id of a token consists of the id of its owner, a slash, and the digest of its identifier, all
+   * in hexadecimal digits.
    */
   public interface Register {
     /** Returns the number of tokens of an owner. Expired tokens may be included. */
@@ -211,8 +212,8 @@ public final class DelegationTokens {
     }
     long now = clock.millis();
     OptionalLong expiry = register.expiry(id(identifier, bytes));
-    // Executors can write to the register, so the expiry in it is not enough. They cannot forge an
-    // identifier, so the end that the identifier contains is checked too.
+    // Executors can write to the register, so its expiry alone cannot be trusted. Executors cannot
+    // forge an identifier, so the maximum date in the identifier is checked as well.
     if (expiry.isEmpty() || expiry.getAsLong() <= now || identifier.getMaxDate() <= now) {
       throw invalidToken();
     }

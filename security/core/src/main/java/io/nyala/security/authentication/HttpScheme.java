@@ -20,7 +20,10 @@ public interface HttpScheme {
     return name();
   }
 
-  /** Returns advice for users how to log in with this scheme. */
+  /**
+   * Returns a phrase for error messages that describes how to log in with this scheme, such as "by
+   * user name and password".
+   */
   String advice();
 
   /**

@@ -99,7 +99,9 @@ final class LdapSettings {
     }
   }
 
-  /** Returns the first line of the file that the key names; empty if the key is not set. */
+  /**
+   * Returns the first line of the file whose path is the key's value; empty if the key is not set.
+   */
   static String readSecret(ConfigKey<String> key, SiteConfiguration configuration) {
     String file = configuration.get(key);
     try {

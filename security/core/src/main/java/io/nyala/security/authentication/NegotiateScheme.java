@@ -9,7 +9,7 @@ import java.util.List;
 import org.ietf.jgss.GSSException;
 
 /**
- * Authenticates Kerberos clients by {@code Negotiate}.
+ * Authenticates Kerberos clients by the HTTP scheme {@code Negotiate} (SPNEGO).
  *
  * <p>Hive's driver requests a ticket for the service's own principal, while browsers and curl
  * request one for {@code HTTP/host}. Each acceptor is therefore tried. Hive's driver also sends a
@@ -51,8 +51,8 @@ public final class NegotiateScheme implements HttpScheme {
         SpnegoAcceptor.Accepted accepted = acceptor.accept(token);
         return new Accepted(new Proof(Authority.KERBEROS, accepted.principal()), accepted.reply());
       } catch (GSSException e) {
-        // A refusal because of the ticket's time is more useful than one because the ticket is
-        // for another principal.
+        // Keeps an error about the ticket's validity period, because it is more useful than the
+        // error that the ticket is for another principal.
         if (refusal == null || TicketTime.reasonOf(refusal).isEmpty()) {
           refusal = e;
         }

@@ -15,8 +15,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signed, short-lived cookies that prove a previous login. A cookie contains the identity, the
- * client's address and the expiry, signed with an HMAC. The key exists only as long as the process.
- * Thread-safe.
+ * client's address and the expiry, signed with an HMAC. The signing key is random and kept only in
+ * memory, so a restart invalidates all cookies. Thread-safe.
  */
 public final class SessionCookie {
   private static final String ALGORITHM = "HmacSHA256";

@@ -9,7 +9,7 @@ import org.apache.hadoop.security.token.delegation.AbstractDelegationTokenIdenti
 
 /**
  * The identifier of a delegation token in Hadoop's format. It contains the owner, the renewer, the
- * user who obtained the token, and its times.
+ * user who obtained the token, and the times of issue and final expiry.
  */
 final class TokenIdentifier extends AbstractDelegationTokenIdentifier {
   /** The kind of token for which Hive's drivers look. */

@@ -32,7 +32,8 @@ final class TokenKeys {
   private TokenKeys() {}
 
   /**
-   * @param place an https URL, whose answers are cached, or a file
+   * Returns the source of the keys at a location, which is an https URL or the path of a file.
+   * Responses of a URL are cached.
    */
   static JWKSource<SecurityContext> of(String place) {
     if (place.startsWith("http:")) {

@@ -1,8 +1,8 @@
 /**
- * Authentication of clients except Kerberos itself: HTTP schemes, passwords, JSON Web Tokens,
- * delegation tokens, and cookies that save a handshake. This package turns a credential into a
- * proved name. The mapping of that name to a user belongs in {@code io.nyala.security.kerberos},
- * the user's rights in {@code io.nyala.security.ranger}. Read {@link
+ * Authentication of clients, apart from the Kerberos protocol: HTTP schemes, passwords, JSON Web
+ * Tokens, delegation tokens, and cookies that avoid repeated handshakes. This package turns a
+ * credential into a proved name. The mapping of that name to a user belongs in {@code
+ * io.nyala.security.kerberos}, the user's rights in {@code io.nyala.security.ranger}. Read {@link
  * io.nyala.security.authentication.HttpScheme} first.
  */
 @NullMarked

@@ -1,14 +1,14 @@
 package io.nyala.security.identity;
 
 /**
- * The user as whom a delegation token logs in, and the user who obtained the token: the same user,
- * or one who impersonated the first. The text form is the user's name, or {@code alice via oozie},
- * as Hadoop writes it.
+ * Identifies the two users of a delegation token: the user whom the token logs in, and the user who
+ * obtained the token. They differ only if the token was obtained by impersonation. The text form is
+ * the user's name, or {@code alice via oozie}, as Hadoop writes it.
  *
  * @param realUser the user who obtained the token
  */
 public record TokenHolder(String user, String realUser) {
-  // Parses the text form. The separator is unambiguous, because names contain no spaces.
+  // Separates the two names in the text form. It is unambiguous, because names have no spaces.
   private static final String VIA = " via ";
 
   public static TokenHolder parse(String text) {

@@ -9,7 +9,7 @@ import org.apache.hadoop.security.UserGroupInformation;
 
 /**
  * The Hadoop login of the process, for HDFS and the metastore. Hadoop keeps it in static state and
- * renews it itself. Call this once per process, before HDFS is used for the first time.
+ * renews it itself. Call {@link #logIn} once per process, before HDFS is used for the first time.
  */
 public final class HadoopLogin {
   private HadoopLogin() {}

@@ -2,7 +2,10 @@ package io.nyala.security.kerberos;
 
 import org.apache.hadoop.conf.Configuration;
 
-/** Default values of Nyala for keys that Hadoop's site files do not set. */
+/**
+ * Overrides Hadoop's built-in defaults with Nyala's values. Values from Hadoop's site files take
+ * precedence.
+ */
 public final class HadoopPreference {
   private HadoopPreference() {}
 

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A login by keytab that stays valid. A background thread logs in again after three quarters of the
- * ticket's lifetime and replaces the Subject, so get the Subject anew for every handshake.
- * Independent of Hadoop's login. Thread-safe.
+ * A Kerberos login from a keytab that renews itself. A background thread logs in again after three
+ * quarters of the ticket's lifetime and replaces the Subject, so get the Subject anew for every
+ * handshake. Independent of Hadoop's login. Thread-safe.
  */
 public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KerberosLogin.class);
@@ -93,8 +93,8 @@ public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
   }
 
   /**
-   * Runs an action with a Subject. This is the only place that calls the JDK's method, because
-   * later versions of the JDK rename it.
+   * Runs an action with a Subject. This is the only place that calls {@code Subject.doAs}, because
+   * later versions of the JDK replace that method.
    */
   @SuppressWarnings("removal")
   public static <T> T runAs(Subject subject, Callable<T> action) throws Exception {

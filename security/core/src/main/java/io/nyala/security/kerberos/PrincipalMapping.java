@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Maps Kerberos principals to user names by rules in the syntax of Hadoop's {@code
  * hadoop.security.auth_to_local}: {@code RULE:[n:format](regex)s/pattern/replacement/g/L} and
  * {@code DEFAULT}. The first rule that applies wins. {@code DEFAULT} takes the first component of
- * principals of the process's own realm. Principals of another realm are accepted only if a rule
- * names that realm. Immutable.
+ * principals of the process's own realm. Principals of another realm are accepted only if a {@code
+ * RULE} matches them. Immutable.
  */
 public final class PrincipalMapping {
   /**
@@ -32,7 +32,7 @@ public final class PrincipalMapping {
 
   private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{0,9})");
 
-  /** Number of components that stands for the rule {@code DEFAULT}. */
+  /** Value of {@code componentCount} that marks the rule {@code DEFAULT}. */
   private static final int DEFAULT_RULE = -1;
 
   private record Rule(

@@ -40,11 +40,10 @@ public final class SpnegoAcceptor {
   }
 
   /**
-   * Creates an acceptor for a principal for which SASL clients request tickets too. An attacker
-   * between a SASL client and its server could intercept the client's first token and log in here
-   * with it, because HTTP requires no further proof. SASL clients request mutual authentication,
-   * and Hive's driver does not over HTTP. Tokens that request mutual authentication are therefore
-   * refused.
+   * Creates an acceptor for a principal that SASL clients also use. This acceptor refuses tokens
+   * that request mutual authentication. SASL clients request it, whereas Hive's driver over HTTP
+   * does not. Without this check, an attacker could intercept the first token of a SASL client and
+   * replay it over HTTP, which requires no further proof.
    */
   public static SpnegoAcceptor forSaslPrincipal(KerberosLogin login) {
     return new SpnegoAcceptor(login, true);

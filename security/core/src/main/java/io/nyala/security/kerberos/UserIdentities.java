@@ -13,7 +13,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maps the result of authentication to the user whom policies know. Thread-safe. */
+/** Maps an authenticated name to the user name and groups that policies refer to. Thread-safe. */
 public final class UserIdentities {
   private static final Logger LOG = LoggerFactory.getLogger(UserIdentities.class);
 
@@ -109,7 +109,7 @@ public final class UserIdentities {
    * impersonated user, with that user's groups.
    *
    * @param proxy the authenticated user
-   * @param user the user whom the proxy user names
+   * @param user the user to impersonate
    * @throws NyalaException PROXY_DENIED unless Hadoop's rules of proxy users allow this
    *     impersonation from this address. As in Hadoop, users who logged in by a delegation token
    *     can never impersonate others.

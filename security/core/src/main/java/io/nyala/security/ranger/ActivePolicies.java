@@ -2,7 +2,7 @@ package io.nyala.security.ranger;
 
 import java.util.Optional;
 
-/** Gives access to the policies in force. Thread-safe. Answers without I/O. */
+/** Gives access to the policies in force. Thread-safe. Performs no I/O. */
 @FunctionalInterface
 interface ActivePolicies {
   /**

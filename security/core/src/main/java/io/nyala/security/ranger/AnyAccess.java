@@ -31,16 +31,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a user has any right to an object or to something in it.
  *
- * <p>Ranger's engine supports this question as access type {@code _any}, but respects a denial only
- * if it covers every access type. An object that one policy allows to read and another forbids to
- * read would therefore be visible. If any policy contains denials, a positive answer is confirmed
- * by further questions: at least one access type must be allowed on its own, on the object or on
- * something in it that a policy names.
+ * <p>Ranger's engine offers the access type {@code _any} for this check, but respects a denial only
+ * if the denial covers every access type. An object would therefore be visible if one policy allows
+ * SELECT and another policy denies SELECT. If any policy contains denials, this class makes
+ * additional requests: at least one specific access type must be allowed, either on the object or
+ * on a sample of its contents. The samples are the tables, columns and functions that appear in
+ * policies.
  */
 final class AnyAccess {
   /**
-   * Replaces the wildcards of a pattern in an example. No policy contains this name, so only
-   * patterns can match it.
+   * A private-use character that replaces the wildcards when a sample name is built from a pattern.
+   * No policy contains this character, so only wildcards match it.
    */
   private static final String ANY_NAME = "\uE000";
 
@@ -58,15 +59,15 @@ final class AnyAccess {
   private final Set<String> accessTypes;
 
   /**
-   * Examples of the objects that policies name, by database. Patterns of databases have the key
+   * Samples of the objects that appear in policies, by database. Patterns of databases have the key
    * {@link #PATTERN_KEY}.
    */
   private final Map<String, Set<SampleObject>> samplesByDatabase = new HashMap<>();
 
-  /** Examples of the columns that policies name, by database and table. */
+  /** Samples of the columns that appear in policies, by database and table. */
   private final Map<String, Set<String>> sampleColumnsByTable = new HashMap<>();
 
-  /** An example of a table, a column or a function. */
+  /** A table, column or function whose name was derived from a policy's resource. */
   private record SampleObject(
       @Nullable String table, @Nullable String column, @Nullable String function) {
     SecurableObject inDatabase(String database) {
@@ -177,10 +178,10 @@ final class AnyAccess {
   }
 
   /**
-   * Decides a request.
+   * Decides whether the user has any right to the object or to something in it.
    *
    * @param anything the answer of Ranger's engine for {@code _any}
-   * @param question asks that engine
+   * @param question evaluates a specific access type with Ranger's engine
    */
   Decision decide(SecurableObject object, Decision anything, EngineQuery question) {
     if (!hasDenyItems || !anything.determined()) {

@@ -19,9 +19,10 @@ import org.apache.ranger.plugin.model.RangerTag;
 import org.apache.ranger.plugin.util.ServiceTags;
 
 /**
- * Lets Ranger's engine decide for a single tag, although it only decides for resources. For each
- * tag that policies name, there is an artificial table in a database that cannot exist. The table
- * has this tag and no other.
+ * Artificial tables with which the policies of a single tag can be evaluated. Ranger's engine
+ * evaluates only resources, not tags. Each tag that appears in a policy or in the tag store
+ * therefore gets an artificial table that has only this tag. The tables are in a database whose
+ * name no real database can have.
  *
  * @param policyIds ids of the tag-based policies
  * @param names tags that have an artificial table
@@ -62,14 +63,14 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
     }
   }
 
-  /** Returns the known tags together with those of the artificial tables. */
+  /** Returns a copy of the stored tags to which the artificial tables and their tags are added. */
   ServiceTags addTo(ServiceTags known) {
     List<RangerServiceResource> resources =
         new ArrayList<>(TagMatch.orEmpty(known.getServiceResources()));
     Map<Long, RangerTag> tags = new HashMap<>(known.getTags() == null ? Map.of() : known.getTags());
     Map<Long, List<Long>> ofResources =
         new HashMap<>(known.getResourceToTagIds() == null ? Map.of() : known.getResourceToTagIds());
-    long id = Long.MIN_VALUE; // Ids from here on are not used by any other tag.
+    long id = Long.MIN_VALUE; // Real tags never have ids this low.
     for (String name : names) {
       RangerServiceResource table =
           new RangerServiceResource(
@@ -94,7 +95,10 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
     return all;
   }
 
-  /** Returns the column that represents a column with the tag in questions to the engine. */
+  /**
+   * Returns a column of the tag's artificial table. Requests to the engine use it in place of a
+   * real column that has the tag.
+   */
   static ColumnObject probeColumn(String tag, String column) {
     return new ColumnObject(DATABASE, tag, column);
   }
@@ -103,7 +107,10 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
     return names.contains(tag);
   }
 
-  /** Returns whether a policy may apply to a tag for which the engine cannot be asked. */
+  /**
+   * Returns whether a tag matches a pattern in a policy but has no artificial table, so that the
+   * engine cannot evaluate it.
+   */
   boolean isUndecidable(String tag) {
     return !hasTable(tag) && patterns.stream().anyMatch(each -> each.matcher(tag).matches());
   }

@@ -53,8 +53,9 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   }
 
   /**
-   * Returns the policy that denies the request because of a tag; empty if none does. Returns -1 if
-   * it is not known whether a policy denies it, which counts as a denial.
+   * Returns the id of the policy that denies the request because of a tag; empty if no policy does.
+   * Returns {@link #UNKNOWN_POLICY} if the tag cannot be evaluated, which callers treat as a
+   * denial.
    */
   private Optional<Long> findDenyingPolicy(
       AccessContext context, AccessRequest request, String tag) {

@@ -11,10 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Implements the rules of {@link PolicyLookups} as the site file configures them.
+ * Determines from the site configuration which tables the subqueries of row filters and masks may
+ * read; see {@link PolicyLookups}.
  *
- * @param readableTables tables that all policy texts may read: {@code database.table} or {@code
- *     database.*}
+ * @param readableTables tables that all row filters and masks may read: {@code database.table} or
+ *     {@code database.*}
  * @param groups groups of policy editors
  */
 record ConfiguredLookups(Set<String> readableTables, GroupProvider groups)
@@ -37,8 +38,8 @@ record ConfiguredLookups(Set<String> readableTables, GroupProvider groups)
   }
 
   /**
-   * Returns the editor with an address that no client has, so that rights that depend on the
-   * client's address do not apply.
+   * Returns the identity of the user who last edited a policy. The identity has an address that no
+   * client has, so that rights that depend on the client's address do not apply.
    */
   @Override
   public Optional<UserIdentity> editor(String name) {

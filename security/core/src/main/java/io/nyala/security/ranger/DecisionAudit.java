@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes the decisions of one call to the audit log. Each decision gets a record, but columns of a
- * table with the same decision by the same policy share one.
+ * Writes the decisions of one access check to the audit log. Each decision gets a record, but
+ * columns of a table with the same decision by the same policy share one record.
  */
 record DecisionAudit(AuditLog audit, InstantSource clock) {
   /** End of the reason in records about row filters and masks. */

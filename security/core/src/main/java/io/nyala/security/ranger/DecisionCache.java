@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * Caches the decisions of a {@link PolicyEngine}. Queries repeat the same questions, and a listing
- * asks one question for each table of a database. Thread-safe.
+ * Caches the decisions of a {@link PolicyEngine}. Queries repeat the same access requests, and a
+ * listing makes one request for each table of a database. Thread-safe.
  */
 final class DecisionCache {
   /** Maximum number of cached decisions. Each takes about 100 bytes. */
@@ -31,7 +31,7 @@ final class DecisionCache {
   /**
    * A decision about access.
    *
-   * @param determined false if no policy applies, which counts as a denial
+   * @param determined false if no policy applies, which callers treat as a denial
    * @param policyId policy that decided, -1 if none
    */
   record Decision(boolean determined, boolean allowed, long policyId) {
@@ -92,8 +92,8 @@ final class DecisionCache {
   }
 
   /**
-   * Returns how many decisions the row filter and masks of a table count for; 0 if they are not to
-   * be cached.
+   * Returns the weight of a cached row filter with masks, measured in decisions; 0 if the result
+   * must not be cached.
    */
   private static int cacheWeight(TableRead reading) {
     boolean endless =

@@ -31,8 +31,8 @@ public final class DecisionKey {
   }
 
   /**
-   * @throws NyalaException INVALID_CONFIGURATION if the file is missing, holds no key, or can be
-   *     read by others than its owner
+   * @throws NyalaException INVALID_CONFIGURATION if the file is missing, holds no key, or is
+   *     accessible to users other than its owner
    */
   public static DecisionKey read(Path file) {
     return new DecisionKey(KeyFile.read(SecurityKeys.DECISION_KEY_FILE, file));

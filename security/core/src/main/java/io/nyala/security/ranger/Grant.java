@@ -3,8 +3,8 @@ package io.nyala.security.ranger;
 /**
  * One privilege that a policy grants.
  *
- * @param resource names by kind as written in the policy; they may be lists and contain wildcards:
- *     database, table, column, url, udf. Empty where the policy names none.
+ * @param resource the names of the database, table, column, URL or function as written in the
+ *     policy. Each can be a list and can contain wildcards.
  * @param privilege Ranger's access type, upper case
  * @param grantOption whether the grantee may grant the privilege to others
  * @param timeMillis when the policy was created, in epoch milliseconds
@@ -18,7 +18,7 @@ public record Grant(
     long timeMillis,
     String grantor) {
   /**
-   * The resource of the policy. Each component is empty if the policy names nothing of that kind.
+   * The resource of the policy. Each component is empty if the policy has no resource of that kind.
    */
   public record Resource(String database, String table, String column, String urlOrFunction) {}
 }

@@ -54,7 +54,7 @@ public final class PolicyEnforcement implements AutoCloseable {
    * policies are available.
    *
    * @param login the process's login; its principal must be allowed to download
-   * @param groups groups of policy editors
+   * @param groups returns the groups of the users who edit policies
    */
   public static PolicyEnforcement open(
       SiteConfiguration configuration, KerberosLogin login, GroupProvider groups) {
@@ -144,10 +144,7 @@ public final class PolicyEnforcement implements AutoCloseable {
         .orElse(List.of());
   }
 
-  /**
-   * Starts to answer questions of the policy admin about how statements would be decided under
-   * draft policies.
-   */
+  /** Starts serving the policy admin's requests to evaluate statements under draft policies. */
   public void tryStatements(StatementCompiler statements) {
     statementEvaluations.serve(statements);
   }

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyEngine {
   private static final String SERVICE_TYPE = "hive";
 
-  /** A name that no role can have. */
+  /** A name that no role can have. Represents an empty set of active roles. */
   private static final String NO_ROLE = " ";
 
   private final PolicySet policySet;
@@ -252,14 +252,14 @@ final class PolicyEngine {
   }
 
   /**
-   * Returns the objects that represent single tags in questions to the engine; empty if there are
-   * no tag-based policies.
+   * Returns the objects that represent single tags in requests to Ranger's engine; empty if there
+   * are no tag-based policies.
    */
   Optional<ArtificialTagTables> tagProbes() {
     return tagProbes;
   }
 
-  /** Returns the tags that the policy store gives a column. */
+  /** Returns the tags that are assigned to a column in the policy store. */
   Set<String> tagsOf(SecurableObject.ColumnObject column) {
     ServiceTags known = policySet.tags();
     return known == null
@@ -293,8 +293,8 @@ final class PolicyEngine {
   }
 
   /**
-   * Returns all users, groups and roles that policies name for an access type, with the deciding
-   * policy. Includes those who are denied access.
+   * Returns all users, groups and roles that appear in policies for an access type on an object,
+   * each with the deciding policy. Includes the users, groups and roles that are denied access.
    *
    * @param access Ranger's name of the access type
    */
@@ -308,7 +308,7 @@ final class PolicyEngine {
     return plugin.getResourceACLs(request);
   }
 
-  /** Closes an engine that was created for a few questions. */
+  /** Releases Ranger's plugins. Used for temporary engines that evaluate draft or past policies. */
   void close() {
     plugin.cleanup();
     systemPlugin.cleanup();
@@ -351,12 +351,15 @@ final class PolicyEngine {
         : new Decision(true, result.getIsAllowed(), result.getPolicyId());
   }
 
-  /** Asks the engine. Null means that the engine gives no answer, which counts as a denial. */
+  /**
+   * Evaluates a request with Ranger's engine. Returns null if the engine has no result, which
+   * callers treat as a denial.
+   */
   private @Nullable RangerAccessResult evaluateAccess(
       UserIdentity identity, SecurableObject object, String access, boolean byOwner) {
     RangerAccessResult withAll =
         evaluateAccess(identity, object, access, byOwner, rolesOf(identity));
-    // The first answer uses all roles, because a user must not avoid the denials of a role by
+    // The first evaluation uses all roles, because a user must not avoid the denials of a role by
     // deactivating it.
     return withAll == null || !withAll.getIsAllowed() || identity.hasAllRoles()
         ? withAll

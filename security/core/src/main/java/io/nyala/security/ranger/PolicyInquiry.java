@@ -40,8 +40,8 @@ import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates draft policies or policies of the past. Decides as coordinators would with these
- * policies. The caller closes the inquiry after the last question.
+ * Evaluates draft policies or policies of the past. The decisions equal those that coordinators
+ * would make with these policies. The caller closes the inquiry after the last question.
  */
 public final class PolicyInquiry implements AutoCloseable {
   private static final String DENIED = "denied";
@@ -102,7 +102,7 @@ public final class PolicyInquiry implements AutoCloseable {
       @Nullable String mask,
       @Nullable String statement,
       @Nullable List<StatementEvaluation.Decision> decisions) {
-    /** Creates the answer for a statement. The first denial counts as its decision. */
+    /** Creates the answer for a statement. The answer's policy id is that of the first denial. */
     public static Answer of(StatementEvaluation.Answer answer) {
       long denying =
           answer.decisions().stream()
@@ -143,10 +143,10 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns access control by these policies. Executors do not accept its signatures.
+   * Returns an access control that enforces these policies. Executors do not accept its signatures.
    *
    * @param audit receives the records that would be written
-   * @param lookups determines which tables the policies' texts may read
+   * @param lookups determines which tables row filters and masks may read
    */
   RangerAccessControl accessControl(AuditLog audit, PolicyLookups lookups) {
     return new RangerAccessControl(
@@ -199,7 +199,7 @@ public final class PolicyInquiry implements AutoCloseable {
    *
    * @param effect {@code allowed}, {@code denied}, or {@code conditional} if the result depends on
    *     more than the name
-   * @param policyId the policy that decides, -1 if the engine does not tell
+   * @param policyId the policy that decides, -1 if the engine does not report it
    * @param rowFilter condition for the visible rows of a table; null for all rows
    * @param masks expressions that replace columns of a table, by column name
    */
@@ -211,9 +211,9 @@ public final class PolicyInquiry implements AutoCloseable {
       Map<String, String> masks) {}
 
   /**
-   * Returns all users, groups and roles that policies name for an access type on an object. For a
-   * table, the result contains only masks of columns that policies or tags name explicitly; ask for
-   * a column to get its other masks.
+   * Returns all users, groups and roles that appear in policies for an access type on an object.
+   * For a table, the result contains only the masks of columns that policies or tags list by name.
+   * To get a mask that applies by a pattern, pass the column as the object.
    *
    * @param groups returns the groups of a user
    */
@@ -268,7 +268,9 @@ public final class PolicyInquiry implements AutoCloseable {
     return new UserIdentity(user, user, groups, LOOPBACK);
   }
 
-  /** Returns the column itself, or those columns of a table that policies or tags name. */
+  /**
+   * Returns the column itself, or the columns of a table that mask policies or tags list by name.
+   */
   private List<String> columns(SecurableObject object) {
     if (object instanceof ColumnObject column) {
       return List.of(column.column());
@@ -333,8 +335,8 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns the ids of the policies on an object that name a user, one of the user's groups or
-   * roles, or everybody. Includes the policies of the object's tags.
+   * Returns the ids of the policies on an object that apply to a user, to one of the user's groups
+   * or roles, or to everybody. Includes the policies of the object's tags.
    */
   public List<Long> findPoliciesNaming(String user, Set<String> groups, SecurableObject object) {
     UserIdentity identity = new UserIdentity(user, user, groups, "");
@@ -361,7 +363,8 @@ public final class PolicyInquiry implements AutoCloseable {
   /**
    * Converts Ranger's names of a resource to an object.
    *
-   * @param names by kind: database, table, column, url, udf, global, hiveservice
+   * @param names the names, keyed by resource kind: database, table, column, url, udf, global,
+   *     hiveservice
    * @throws IllegalArgumentException if the names do not describe an object
    */
   public static SecurableObject toSecurableObject(Map<String, String> names) {

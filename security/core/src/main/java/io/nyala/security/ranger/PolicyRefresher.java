@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * thread of its own.
  *
  * <p>After a failed poll the last policies stay in force, unless they were last confirmed longer
- * ago than {@code maxStaleness}. That time also counts across restarts. Before the first policies,
- * and after a download that cannot be enforced, no policies are in force and everything is denied.
+ * ago than {@code maxStaleness}. The time of the last confirmation survives restarts. Before the
+ * first policies, and after a download that cannot be enforced, no policies are in force and
+ * everything is denied.
  */
 final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PolicyRefresher.class);
@@ -43,7 +44,8 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private boolean failing;
 
   /**
-   * @param maxStaleness zero trusts the last policies forever
+   * @param maxStaleness how long policies stay in force without confirmation by the policy admin;
+   *     zero for no limit
    */
   PolicyRefresher(
       PolicySource source,
@@ -88,7 +90,7 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private void loadFromCache(PolicySet cached) {
     try {
       engine = PolicyEngine.build(cached);
-      // If the clock was set back, the policies must not stay valid forever.
+      // Caps the time at now, so that a clock that was set back does not extend the validity.
       lastContactMillis = Math.min(cache.confirmedMillis(), clock.millis());
       log.info(
           "Policies of version {} are in force, read from the cache file; the policy admin"

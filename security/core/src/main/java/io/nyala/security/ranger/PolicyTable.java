@@ -58,7 +58,7 @@ public final class PolicyTable {
   }
 
   /**
-   * Returns the rows. Values are keyed by the names of {@link #COLUMNS} and are texts, numbers,
+   * Returns the rows. Values are keyed by the names of {@link #COLUMNS} and are strings, numbers,
    * booleans, lists, maps or null.
    */
   static List<Map<String, @Nullable Object>> rows(PolicySet policySet) {

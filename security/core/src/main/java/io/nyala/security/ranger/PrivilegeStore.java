@@ -18,7 +18,7 @@ import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
 
 /**
- * Privileges and roles, for the SQL statements that change and show them. Changes, and questions
+ * Privileges and roles, for the SQL statements that change and show them. Changes, and lookups
  * about other users, are sent to the policy admin on behalf of the user; the policy admin decides
  * whether the user may do this. Grants are listed from the policies in force on this coordinator.
  * Thread-safe.
@@ -53,8 +53,8 @@ public final class PrivilegeStore {
   /**
    * Creates a role.
    *
-   * @throws NyalaException ACCESS_DENIED; DDL_FAILED if the role exists; POLICY_UNAVAILABLE, as for
-   *     all methods of this class
+   * @throws NyalaException ACCESS_DENIED; DDL_FAILED if the role exists; POLICY_UNAVAILABLE if the
+   *     policy admin cannot be reached, which also applies to the other methods that call it
    */
   public void createRole(UserIdentity by, String role) {
     RangerRole created = new RangerRole();
@@ -189,8 +189,8 @@ public final class PrivilegeStore {
   }
 
   /**
-   * Returns the resource as Ranger's Hive plugin names it: with {@code *} for all levels below the
-   * named object.
+   * Returns the resource in the form that Ranger's Hive plugin uses, with {@code *} for all levels
+   * below the named object.
    */
   private static Map<String, String> resource(SecurableObject object) {
     Map<String, String> names = new HashMap<>();
@@ -221,8 +221,8 @@ public final class PrivilegeStore {
   }
 
   /**
-   * Returns the roles that name a grantee directly. The caller has checked that the user may see
-   * them.
+   * Returns the roles of which a grantee is a direct member. The caller has checked that the user
+   * may see them.
    */
   public Set<String> directRolesOf(Grantee grantee) {
     Set<String> names = new HashSet<>();

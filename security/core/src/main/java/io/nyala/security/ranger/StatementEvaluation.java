@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A question of the policy admin to a coordinator: how would statements be decided under draft
- * policies or policies of the past? The policy admin needs a coordinator for this, because only
- * coordinators know tables and views. Sent as JSON.
+ * A request of the policy admin to a coordinator to evaluate statements under draft or past
+ * policies. The policy admin needs a coordinator for this, because only coordinators have the
+ * definitions of tables and views. Sent as JSON.
  *
  * @param id identifies the question in the answer
  * @param policies sets of policies; each statement is evaluated under each of them
@@ -25,8 +25,8 @@ public record StatementEvaluation(String id, List<PolicySet> policies, List<Ques
    * The result for one statement.
    *
    * @param reason the error message that the user would get; empty if everything is allowed
-   * @param statement the text with the row filters and masks of the tables that it reads. Filters
-   *     and masks inside views appear only among the decisions.
+   * @param statement the statement's text, rewritten to show the row filters and masks of the
+   *     tables that it reads. Filters and masks inside views appear only among the decisions.
    */
   public record Answer(
       boolean allowed, String reason, String statement, List<Decision> decisions) {}

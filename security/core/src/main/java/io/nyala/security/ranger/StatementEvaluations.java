@@ -44,7 +44,7 @@ final class StatementEvaluations implements AutoCloseable {
 
   /**
    * @param service service whose policies are evaluated
-   * @param lookups determines which tables the policies' texts may read
+   * @param lookups determines which tables row filters and masks may read
    */
   StatementEvaluations(
       PolicyAdminClient admin, String service, InstantSource clock, PolicyLookups lookups) {

@@ -36,7 +36,7 @@ public final class PolicyAdminClient {
   private final HttpClient client;
 
   /**
-   * @param trust for https; empty for the certificates of the Java runtime
+   * @param trust the trusted certificates for https; empty for the certificates of the Java runtime
    */
   public PolicyAdminClient(String url, KerberosLogin login, Optional<SSLContext> trust) {
     HttpClient.Builder builder =
@@ -101,7 +101,7 @@ public final class PolicyAdminClient {
       String told = PolicyJson.mapper().readTree(response.body()).path("msgDesc").asText();
       message = told.isEmpty() ? message : told;
     } catch (IOException e) {
-      // The response has no message, so the status must be enough.
+      // The response has no message, so the error reports only the status.
     }
     return new NyalaException(
         response.statusCode() == FORBIDDEN ? ErrorCode.ACCESS_DENIED : ErrorCode.DDL_FAILED,

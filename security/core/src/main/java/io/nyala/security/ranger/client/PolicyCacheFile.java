@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the last successful download on disk, so that a process knows the policies even if it
- * starts without the policy admin. The file is readable by its owner only and is replaced
+ * Stores the last successful download on disk, so that a process has policies even if it starts
+ * while the policy admin is unreachable. The file is readable by its owner only and is replaced
  * atomically. A damaged file, or one with the policies of another service, is ignored. The
  * modification time of the file is the time when the policy admin last confirmed its content.
  */
@@ -83,7 +83,7 @@ public final class PolicyCacheFile {
     }
   }
 
-  /** Deletes the file, if its policies must not be used again. */
+  /** Deletes the file. Called when its policies are outdated and must not be used again. */
   public void delete() {
     try {
       Files.deleteIfExists(file);
@@ -118,8 +118,8 @@ public final class PolicyCacheFile {
   }
 
   /**
-   * Encodes a policy set. Must be called before the engine hardens the policies, so that the file
-   * contains what the server sent.
+   * Encodes a policy set. Must be called before the engine rewrites the policies into their
+   * stricter form, so that the file contains what the server sent.
    */
   public static byte[] encode(PolicySet policySet) throws IOException {
     return PolicyJson.mapper()

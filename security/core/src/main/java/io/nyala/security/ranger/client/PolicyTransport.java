@@ -17,10 +17,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Determines how policies may be transmitted. SPNEGO proves to the policy admin who downloads, but
- * does not protect the downloaded content: without TLS, an attacker on the network could replace
- * the policies. Both sides therefore require TLS for traffic that leaves the machine, unless the
- * configuration says otherwise.
+ * Determines how policies may be transmitted. SPNEGO authenticates the client to the policy admin,
+ * but does not protect the downloaded content: without TLS, an attacker on the network could
+ * replace the policies. Both sides therefore require TLS for traffic that leaves the machine,
+ * unless the configuration says otherwise.
  */
 public final class PolicyTransport {
   private PolicyTransport() {}

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  * changed. Keeps the session cookie, so that not every poll needs a handshake. Not thread-safe.
  */
 public final class RestPolicySource implements PolicySource {
-  /** Response header that the policy admin sets while it has questions for a coordinator. */
+  /**
+   * Response header that the policy admin sets while it has statements that a coordinator should
+   * evaluate under draft or past policies.
+   */
   public static final String QUESTIONS_PENDING_HEADER = "X-Nyala-Asks";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -50,8 +53,9 @@ public final class RestPolicySource implements PolicySource {
    * @param url for example {@code http://host:6080}
    * @param login login whose ticket authenticates the requests
    * @param pluginId name of this client in the server's list of plugins
-   * @param trust for https; empty for the certificates of the Java runtime
-   * @param onQuestionsPending called when the policy admin asks about a statement; must not block
+   * @param trust the trusted certificates for https; empty for the certificates of the Java runtime
+   * @param onQuestionsPending called when a response has {@link #QUESTIONS_PENDING_HEADER}; must
+   *     not block
    */
   public RestPolicySource(
       String url,
@@ -76,8 +80,8 @@ public final class RestPolicySource implements PolicySource {
   @Override
   public Optional<PolicySet> fetch(long knownPolicyVersion, long knownRoleVersion)
       throws IOException, InterruptedException {
-    // The versions that the caller knows decide what is downloaded. If one of the two parts is
-    // not in memory, both are downloaded completely.
+    // Downloads only what is newer than the caller's versions. If the policies or the roles are not
+    // in memory, version -1 requests both completely.
     boolean complete = lastPolicies != null && lastRoles != null;
     long policyVersion = complete ? knownPolicyVersion : -1;
     long roleVersion = complete ? knownRoleVersion : -1;
@@ -117,7 +121,7 @@ public final class RestPolicySource implements PolicySource {
 
   /**
    * Downloads the tags if there are tag-based policies. This is a separate request, because a
-   * Ranger Admin can have new tags without new policies.
+   * Ranger Admin can have new tags without new policies. Returns whether new tags were downloaded.
    */
   private boolean fetchTags(ServicePolicies policies) throws IOException, InterruptedException {
     boolean needed =
@@ -138,8 +142,8 @@ public final class RestPolicySource implements PolicySource {
   }
 
   /**
-   * Downloads the attributes of users if row filters or masks use them. A Ranger Admin may have
-   * such attributes.
+   * Downloads the attributes of users if row filters or masks use them. A Ranger Admin can store
+   * user attributes. Returns whether new attributes were downloaded.
    */
   private boolean fetchUsers(ServicePolicies policies) throws IOException, InterruptedException {
     if (!new PolicySet(policies, noRoles()).usesUserAttributes()) {

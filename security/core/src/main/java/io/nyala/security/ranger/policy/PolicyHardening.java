@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Rewrites policies that this process cannot evaluate completely into a stricter form.
  *
  * <p>Ranger's engine ignores a condition if its definition is missing or its evaluator class cannot
- * be loaded. Without a script engine, it takes a script condition for true. Both would grant access
+ * be loaded. Without a script engine, it treats a script condition as true. Both would grant access
  * that the policy does not intend. Such a condition is therefore never fulfilled where it would
  * grant access, and always fulfilled where it would restrict access:
  *
@@ -38,19 +38,21 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Ranger's engine also throws if the name of a resource contains <code>${{…}}</code>, which
- * denies everything to all users of the policy. Such a name depends on the current user and may
- * stand for any name. The policy therefore grants nothing, and everything that it restricts is
- * denied wherever the name may apply. For row filters and masks see {@link PolicyMacros}.
+ * denies everything to all users of the policy. A name with a macro depends on the current user and
+ * can expand to any name. The rewritten policy therefore grants nothing, and its restrictions
+ * become denials on every name to which the macro could expand. For row filters and masks see
+ * {@link PolicyMacros}.
  *
- * <p>The owner of an object is known only if a grant to <code>{OWNER}</code> may apply. A
- * restriction of the owner therefore restricts everybody.
+ * <p>The owner of an object is looked up only when a grant to <code>{OWNER}</code> might apply. A
+ * restriction on <code>{OWNER}</code> is therefore applied to all users.
  */
 public final class PolicyHardening {
   private static final Logger log = LoggerFactory.getLogger(PolicyHardening.class);
 
   /**
-   * The only evaluator that needs neither a script engine nor external data, and that does not
-   * match when it cannot parse a value.
+   * Ranger's evaluator for IP address conditions, which is the only supported evaluator. It needs
+   * neither a script engine nor external data, and it reports no match for a value that it cannot
+   * parse.
    */
   static final String IP_EVALUATOR = "org.apache.ranger.plugin.conditionevaluator.RangerIpMatcher";
 
@@ -167,7 +169,8 @@ public final class PolicyHardening {
   }
 
   /**
-   * Replaces names that contain macros by patterns that match every name for which they can stand.
+   * Replaces names that contain macros by patterns that match every name to which the macros can
+   * expand.
    */
   private static Map<String, RangerPolicyResource> widenMacrosToPatterns(
       Map<String, RangerPolicyResource> resources) {

@@ -38,7 +38,7 @@ public final class PolicyJson {
   }
 
   /**
-   * Reads what {@link #write} wrote.
+   * Parses JSON that {@link #write} produced.
    *
    * @throws IllegalStateException if the text is not an object of this type
    */
@@ -66,8 +66,8 @@ public final class PolicyJson {
 
   /**
    * Returns Ranger's own hive service definition (id 3) with two additional conditions: {@code
-   * ip-range}, which can be evaluated here, and {@code _expression}, which must be known so that it
-   * can be refused.
+   * ip-range}, which Nyala evaluates, and {@code _expression} (a script), which is declared only so
+   * that Nyala can recognize and refuse it.
    */
   public static RangerServiceDef hiveServiceDef() {
     return withConditions(embeddedServiceDef("hive"));

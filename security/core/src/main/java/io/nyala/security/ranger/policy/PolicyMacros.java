@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * expands macros that return the user's name, groups, roles or attributes, and cannot use a text
  * with any other macro.
  *
- * <p>Ranger inserts values without escaping them. Here a value cannot end the literal that contains
- * it. Within quotes, values are escaped. Macros whose names contain a Q quote each value. Outside
- * quotes, only numbers are accepted.
+ * <p>Ranger inserts values without escaping them. This class prevents SQL injection through a
+ * value. Within a string literal, values are escaped. Macros with {@code _Q} in their names put
+ * each value in its own quotes. All other macros outside a literal must expand to numbers.
  */
 public final class PolicyMacros {
   private static final String MACRO_START = "${{";
@@ -35,8 +35,8 @@ public final class PolicyMacros {
   private static final char PLACEHOLDER = '\u0002';
 
   /**
-   * Matches the tokens that matter here: literals, quoted names, comments, and pieces of the text
-   * between them.
+   * Splits SQL text into the tokens that decide how a value is inserted: literals, quoted names,
+   * comments, and pieces of the text between them.
    */
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -70,9 +70,9 @@ public final class PolicyMacros {
   /**
    * The current user's properties that macros can return.
    *
-   * @param groups in order
-   * @param roles in order; empty if the user has deactivated some roles, because it is then not
-   *     known which roles apply
+   * @param groups the user's groups, sorted
+   * @param roles the user's roles, sorted; empty if the user has deactivated some roles, because it
+   *     is then not known which roles apply
    * @param attributes returns an attribute of the user by name; {@code _name} is the user's name
    * @param groupAttributes returns an attribute of the user's groups by name: one value per group
    *     that has it
@@ -103,7 +103,7 @@ public final class PolicyMacros {
     return text == null || expand(text, SAMPLE_USER).isPresent();
   }
 
-  /** Returns a pattern that matches every name for which a name with macros can stand. */
+  /** Returns a pattern that matches every name to which a name with macros can expand. */
   static String asPattern(String name) {
     String pattern = MACRO.matcher(name).replaceAll("*");
     return containsMacro(pattern) ? "*" : pattern;
@@ -121,12 +121,15 @@ public final class PolicyMacros {
     return text != null && (text.contains(MACRO_START) || text.contains(HIDDEN_MACRO_START));
   }
 
-  /** Returns the text in the form that Ranger's engine gets. */
+  /**
+   * Returns the text with the start of each macro disguised, so that Ranger's engine does not
+   * evaluate the macros.
+   */
   static @Nullable String hideFromRanger(@Nullable String text) {
     return text == null ? null : text.replace(MACRO_START, HIDDEN_MACRO_START);
   }
 
-  /** Returns the text as its author wrote it. */
+  /** Reverses {@link #hideFromRanger}, and returns the text as its author wrote it. */
   public static @Nullable String restoreMacros(@Nullable String text) {
     return text == null ? null : text.replace(HIDDEN_MACRO_START, MACRO_START);
   }
@@ -202,7 +205,8 @@ public final class PolicyMacros {
   }
 
   /**
-   * Puts negative numbers in parentheses, because a minus sign before them would begin a comment.
+   * Puts negative numbers in parentheses, because a preceding minus sign would otherwise form
+   * {@code --}, which begins a SQL comment.
    */
   private static String formatNumber(String value) {
     return value.startsWith("-") ? "(" + value + ")" : value;
@@ -253,7 +257,9 @@ public final class PolicyMacros {
     return new MacroValue(List.of(value), quoted);
   }
 
-  /** Returns the first of the given groups that the macro matched. */
+  /**
+   * Returns the text of the first of the given capturing groups that matched; null if none matched.
+   */
   private static @Nullable String firstMatchedGroup(Matcher macro, int... groups) {
     for (int group : groups) {
       if (macro.group(group) != null) {

@@ -16,8 +16,8 @@ import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consistent download: the policies of a service with its definition, the roles that they name,
- * and the tags of the service's resources.
+ * One consistent download: the policies of a service with its definition, the roles that the
+ * policies refer to, and the tags of the service's resources.
  *
  * @param policies always complete, never only differences
  * @param tags null if the service has no tag-based policies
@@ -29,8 +29,8 @@ public record PolicySet(
     @Nullable ServiceTags tags,
     @Nullable RangerUserStore users) {
   /**
-   * Key in the configuration of a service. It is set if the policies of the service name their last
-   * editors by user name. A Ranger Admin does not set it and names editors by their display names.
+   * Key in the configuration of a service. The key is present if each policy records its last
+   * editor by user name. A Ranger Admin does not set the key, because it records display names.
    */
   public static final String RELIABLE_EDITORS_KEY = "nyala.policy.editors";
 

@@ -13,14 +13,14 @@ import org.apache.ranger.plugin.util.ServicePolicies;
 import org.apache.ranger.plugin.util.ServicePolicies.SecurityZoneInfo;
 
 /**
- * Selects the policies that name the system database. A wildcard that is meant for user data must
- * not expose the audit tables. Access to this database must therefore pass two checks: one with all
- * policies, and one with only the selected policies.
+ * Selects the policies that list the system database explicitly, and not through a wildcard. A
+ * wildcard that is meant for user data must not expose the audit tables. Access to this database
+ * must therefore pass two checks: one with all policies, and one with only the selected policies.
  */
 public final class SystemDatabasePolicies {
   private SystemDatabasePolicies() {}
 
-  /** Returns whether an object is the system database or lies in it. */
+  /** Returns whether an object is the system database or belongs to it. */
   public static boolean isSystemObject(SecurableObject object) {
     return object instanceof SecurableObject.DatabaseObject database
             && SystemDatabase.is(database.database())
@@ -41,8 +41,8 @@ public final class SystemDatabasePolicies {
   }
 
   /**
-   * Returns a copy of a service's policy set that keeps only the policies that name the system
-   * database.
+   * Returns a copy of a service's policy set with only the policies that list the system database
+   * explicitly.
    */
   public static ServicePolicies of(ServicePolicies all) {
     ServicePolicies some = new ServicePolicies();
@@ -60,7 +60,10 @@ public final class SystemDatabasePolicies {
     return some;
   }
 
-  /** Returns a copy of a zone that keeps only the policies that name the system database. */
+  /**
+   * Returns a copy of a security zone with only the policies that list the system database
+   * explicitly.
+   */
   private static SecurityZoneInfo of(SecurityZoneInfo all) {
     SecurityZoneInfo some = new SecurityZoneInfo();
     some.setZoneName(all.getZoneName());
@@ -70,7 +73,9 @@ public final class SystemDatabasePolicies {
     return some;
   }
 
-  /** Returns the policies that name the system database. A null list counts as empty. */
+  /**
+   * Returns the policies that list the system database explicitly. A null list is treated as empty.
+   */
   private static List<RangerPolicy> namingSystemDatabase(List<RangerPolicy> all) {
     List<RangerPolicy> some = new ArrayList<>();
     for (RangerPolicy policy : all == null ? List.<RangerPolicy>of() : all) {
@@ -81,7 +86,7 @@ public final class SystemDatabasePolicies {
     return some;
   }
 
-  /** Returns whether a policy names the system database itself and not by a pattern. */
+  /** Returns whether a policy lists the system database explicitly, and not through a pattern. */
   public static boolean isNamedBy(RangerPolicy policy) {
     RangerPolicyResource databases = policy.getResources().get("database");
     return databases != null

@@ -14,14 +14,17 @@ import org.apache.ranger.plugin.model.RangerTag;
 import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
-/** Determines which tags the policy store gives to a resource, and which policies apply to tags. */
+/**
+ * Determines which tags are assigned to a resource in the policy store, and which policies apply to
+ * tags.
+ */
 public final class TagMatch {
   private TagMatch() {}
 
   /**
    * Returns the tags of a resource and of the resources that contain it.
    *
-   * @param names by kind
+   * @param names the names of the resource, keyed by kind, such as database or table
    */
   public static Set<String> of(Map<String, String> names, ServiceTags known) {
     return tags(
@@ -36,7 +39,7 @@ public final class TagMatch {
 
   /**
    * Returns the tags of a resource, of the resources that contain it, and of everything in it.
-   * Returns all tags if no resource is named.
+   * Returns all tags if {@code names} is empty.
    */
   public static Set<String> ofRelatedResources(Map<String, String> names, ServiceTags known) {
     return tags(

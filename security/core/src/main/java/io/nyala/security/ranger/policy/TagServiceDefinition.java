@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ranger's service definition for tags (id 100). It contains the access types and masks of all
- * components whose resources can have tags, prefixed with the name of the component: {@code
- * hive:select}.
+ * components (service types such as Hive) whose resources can have tags, prefixed with the name of
+ * the component: {@code hive:select}.
  */
 public final class TagServiceDefinition {
   /** Name of the definition. */
@@ -61,7 +61,10 @@ public final class TagServiceDefinition {
     return own;
   }
 
-  /** Returns the id of an item; null for masked access types, which have only names. */
+  /**
+   * Returns the id of an item; null for the access types in a mask definition, which have names but
+   * no ids.
+   */
   private static @Nullable Long itemId(RangerServiceDef component, @Nullable Long item) {
     return item == null ? null : Long.valueOf(component.getId() * ITEM_IDS_PER_COMPONENT + item);
   }
