@@ -54,8 +54,8 @@ public final class KeyFile {
     }
   }
 
-  private static NyalaException invalid(ConfigKey<String> key, Path file, String what) {
+  private static NyalaException invalid(ConfigKey<String> key, Path file, String problem) {
     return new NyalaException(
-        ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + file + " " + what + ".");
+        ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + file + " " + problem + ".");
   }
 }

@@ -40,7 +40,7 @@ final class AppendOnlyFileCopies {
   private final Configuration hadoopConfiguration;
   private final java.nio.file.Path source;
   private final Path target;
-  private final Function<String, Optional<String>> subdirectoryOf;
+  private final Function<String, Optional<String>> copyPathOf;
 
   /** Number of bytes that were already copied, by name of the source file. */
   private final Map<String, Long> copiedBytes = new ConcurrentHashMap<>();
@@ -48,18 +48,18 @@ final class AppendOnlyFileCopies {
   /**
    * @param source directory whose files are copied; files may only be appended to
    * @param target directory in HDFS to which only the user of this process has access
-   * @param subdirectoryOf returns, for the name of a file, the path of its copy below {@code
-   *     target}. No other process may use that path. Empty if the file is not to be copied.
+   * @param copyPathOf returns, for the name of a file, the path of its copy below {@code target}.
+   *     No other process may use that path. Empty if the file is not to be copied.
    */
   AppendOnlyFileCopies(
       Configuration hadoopConfiguration,
       java.nio.file.Path source,
       Path target,
-      Function<String, Optional<String>> subdirectoryOf) {
+      Function<String, Optional<String>> copyPathOf) {
     this.hadoopConfiguration = hadoopConfiguration;
     this.source = source;
     this.target = target;
-    this.subdirectoryOf = subdirectoryOf;
+    this.copyPathOf = copyPathOf;
   }
 
   /**
@@ -69,16 +69,17 @@ final class AppendOnlyFileCopies {
    */
   synchronized void copyNewLines() throws IOException {
     for (java.nio.file.Path file : listSourceFiles()) {
-      Optional<String> place = subdirectoryOf.apply(name(file));
-      if (place.isEmpty()) {
+      Optional<String> copyPath = copyPathOf.apply(fileName(file));
+      if (copyPath.isEmpty()) {
         continue;
       }
       try {
-        copyNewLines(file, new Path(target, place.get()));
+        copyNewLines(file, new Path(target, copyPath.get()));
       } catch (NoSuchFileException e) {
-        copiedBytes.remove(name(file)); // The file was deleted in the meantime.
+        copiedBytes.remove(fileName(file)); // The file was deleted in the meantime.
       } catch (IOException e) {
-        copiedBytes.remove(name(file)); // The next attempt reads the length of the copy from HDFS.
+        copiedBytes.remove(
+            fileName(file)); // The next attempt reads the length of the copy from HDFS.
         throw e;
       }
     }
@@ -95,14 +96,14 @@ final class AppendOnlyFileCopies {
     }
   }
 
-  private static String name(java.nio.file.Path file) {
+  private static String fileName(java.nio.file.Path file) {
     return file.getFileName().toString();
   }
 
   /** Returns whether a file that does not grow any longer was copied completely. */
   boolean isCopied(java.nio.file.Path file) {
     try {
-      return Files.size(file) == copiedBytes.getOrDefault(name(file), -1L);
+      return Files.size(file) == copiedBytes.getOrDefault(fileName(file), -1L);
     } catch (IOException e) {
       return false;
     }
@@ -110,12 +111,12 @@ final class AppendOnlyFileCopies {
 
   private void copyNewLines(java.nio.file.Path file, Path copy) throws IOException {
     long size = Files.size(file);
-    Long known = copiedBytes.get(name(file));
-    long done = known == null ? recoverLength(copy) : known;
-    if (size > done) {
-      done = append(file, copy, done);
+    Long cachedLength = copiedBytes.get(fileName(file));
+    long copyLength = cachedLength == null ? recoverLength(copy) : cachedLength;
+    if (size > copyLength) {
+      copyLength = append(file, copy, copyLength);
     }
-    copiedBytes.put(name(file), done);
+    copiedBytes.put(fileName(file), copyLength);
   }
 
   /**
@@ -156,25 +157,25 @@ final class AppendOnlyFileCopies {
    * length of the copy. An offset of -1 means that the copy does not exist yet.
    */
   private long append(java.nio.file.Path file, Path copy, long from) throws IOException {
-    long done = Math.max(0, from);
+    long copyLength = Math.max(0, from);
     try (FileChannel in = FileChannel.open(file)) {
-      byte[] lines = readWholeLines(in, done);
+      byte[] lines = readWholeLines(in, copyLength);
       if (lines.length == 0) {
         return from;
       }
-      try (FSDataOutputStream out = open(copy, from < 0)) {
+      try (FSDataOutputStream out = openCopy(copy, from < 0)) {
         while (lines.length > 0) {
           out.write(lines);
-          done += lines.length;
-          lines = readWholeLines(in, done);
+          copyLength += lines.length;
+          lines = readWholeLines(in, copyLength);
         }
       }
     }
-    LOG.debug("{} has {} bytes", copy, done);
-    return done;
+    LOG.debug("{} has {} bytes", copy, copyLength);
+    return copyLength;
   }
 
-  private FSDataOutputStream open(Path copy, boolean isNew) throws IOException {
+  private FSDataOutputStream openCopy(Path copy, boolean isNew) throws IOException {
     FileSystem fileSystem = copy.getFileSystem(hadoopConfiguration);
     if (!isNew) {
       return fileSystem.append(copy);

@@ -62,19 +62,19 @@ public final class AuditArchive {
 
   /** Finds the record with the given id, if a file still contains it. */
   public Optional<JsonNode> find(String id) {
-    String sign = "\"id\":\"" + id + "\"";
+    String idField = "\"id\":\"" + id + "\"";
     AtomicReference<JsonNode> found = new AtomicReference<>();
     for (FileStatus file : listFilesSince(Instant.EPOCH)) {
-      boolean absent =
+      boolean isAbsent =
           read(
               file,
               line ->
-                  !line.contains(sign)
+                  !line.contains(idField)
                       || parse(line, Instant.EPOCH)
                           .filter(entry -> entry.path("id").asText().equals(id))
                           .map(entry -> !found.compareAndSet(null, entry))
                           .orElse(true));
-      if (!absent) {
+      if (!isAbsent) {
         return Optional.of(found.get());
       }
     }
@@ -110,10 +110,10 @@ public final class AuditArchive {
   }
 
   /**
-   * Returns the newest records for which {@code wanted} is true, newest first, at most {@code
+   * Returns the newest records for which {@code filter} is true, newest first, at most {@code
    * limit}. Reads files from their end, and stops when no newer records can follow.
    */
-  public List<JsonNode> findNewest(Instant since, Predicate<JsonNode> wanted, int limit) {
+  public List<JsonNode> findNewest(Instant since, Predicate<JsonNode> filter, int limit) {
     TreeMap<Position, JsonNode> found = new TreeMap<>();
     for (FileStatus file : listFilesSince(since)) {
       if (found.size() == limit
@@ -128,7 +128,7 @@ public final class AuditArchive {
               return true;
             }
             Position position = Position.of(entry.get());
-            if (!position.time().isBefore(since) && wanted.test(entry.get())) {
+            if (!position.time().isBefore(since) && filter.test(entry.get())) {
               found.put(position, entry.get());
               if (found.size() > limit) {
                 found.pollFirstEntry();
@@ -225,12 +225,12 @@ public final class AuditArchive {
    * Creates the error for a file or directory that cannot be read. The message omits the cause,
    * which is only logged, because the cause contains names of hosts and accounts.
    */
-  private static NyalaException unreadableError(Path place, Exception cause) {
-    boolean local = "file".equals(place.toUri().getScheme());
+  private static NyalaException unreadableError(Path location, Exception cause) {
+    boolean local = "file".equals(location.toUri().getScheme());
     return new NyalaException(
         ErrorCode.STORAGE_ERROR,
         "The audit files in "
-            + place
+            + location
             + " cannot be read. Check that "
             + (local ? "the disk works" : "HDFS is running")
             + " and that this process may read the directory, then try again. The log contains"

@@ -20,9 +20,9 @@ import java.util.Locale;
  *
  * @param service Ranger service whose policies decided
  * @param host name of the host on which the process runs
- * @param statements how much of the text of statements is recorded
+ * @param statementRecording how much of the text of statements is recorded
  */
-record AuditEvent(String service, String host, StatementText statements) {
+record AuditEvent(String service, String host, StatementText statementRecording) {
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
@@ -31,7 +31,8 @@ record AuditEvent(String service, String host, StatementText statements) {
 
   private static final int MAX_TEXT_LENGTH = 16 << 10;
 
-  void write(JsonGenerator json, AuditRecord entry, String id, long number) throws IOException {
+  void write(JsonGenerator json, AuditRecord entry, String id, long sequenceNumber)
+      throws IOException {
     json.writeStartObject();
     json.writeNumberField("repoType", HIVE_SERVICE_DEFINITION_ID);
     json.writeStringField("repo", service);
@@ -49,14 +50,14 @@ record AuditEvent(String service, String host, StatementText statements) {
     json.writeStringField("sess", entry.sessionId());
     json.writeStringField("cliType", "HIVESERVER2");
     json.writeStringField("cliIP", entry.clientAddress());
-    String statement = statements.of(entry.statement());
+    String statement = statementRecording.of(entry.statement());
     if (!statement.isEmpty()) {
       writeText(json, "reqData", statement);
     }
     json.writeStringField("agentHost", host);
     json.writeStringField("logType", "RangerAudit");
     json.writeStringField("id", id);
-    json.writeNumberField("seq_num", number);
+    json.writeNumberField("seq_num", sequenceNumber);
     json.writeNumberField("event_count", entry.count());
     json.writeNumberField("event_dur_ms", 0);
     json.writeNumberField("policy_version", entry.policyVersion());
@@ -129,9 +130,9 @@ record AuditEvent(String service, String host, StatementText statements) {
     entry.put("resourceType", type);
     String resource = event.path("resource").asText();
     int end = resource.lastIndexOf('/');
-    boolean columns = type.equals("@column") && end > 0;
-    entry.put("resource", columns ? resource.substring(0, end) : resource);
-    if (columns) {
+    boolean hasColumns = type.equals("@column") && end > 0;
+    entry.put("resource", hasColumns ? resource.substring(0, end) : resource);
+    if (hasColumns) {
       ArrayNode names = entry.putArray("columns");
       List.of(resource.substring(end + 1).split(",", -1)).forEach(names::add);
     }

@@ -89,36 +89,37 @@ public final class AuditFile implements AuditLog, AutoCloseable {
    */
   private record QueueItem(@Nullable AuditRecord entry, @Nullable CountDownLatch flushLatch) {}
 
-  public AuditFile(Path directory, long fileBytes, int files, int capacity, WhenFull whenFull) {
+  public AuditFile(
+      Path directory, long maxFileBytes, int maxFiles, int queueCapacity, WhenFull whenFull) {
     this(
         directory,
-        fileBytes,
-        files,
-        capacity,
+        maxFileBytes,
+        maxFiles,
+        queueCapacity,
         whenFull,
-        new AuditEvent("nyala_hive", host(), StatementText.REDACTED),
+        new AuditEvent("nyala_hive", localHostName(), StatementText.REDACTED),
         false);
   }
 
   private AuditFile(
       Path directory,
-      long fileBytes,
-      int files,
-      int capacity,
+      long maxFileBytes,
+      int maxFiles,
+      int queueCapacity,
       WhenFull whenFull,
       AuditEvent event,
       boolean copiesToLogger) {
     this.copiesToLogger = copiesToLogger;
     this.directory = directory;
     this.event = event;
-    this.queue = new ArrayBlockingQueue<>(capacity);
+    this.queue = new ArrayBlockingQueue<>(queueCapacity);
     this.whenFull = whenFull;
     this.file =
         new RotatingFile(
             directory,
             "audit",
-            fileBytes,
-            files,
+            maxFileBytes,
+            maxFiles,
             InstantSource.system(),
             old -> isKeptElsewhere.test(old));
     this.writer = DaemonThreads.create(this::write, "audit-writer");
@@ -145,13 +146,13 @@ public final class AuditFile implements AuditLog, AutoCloseable {
         whenFull,
         new AuditEvent(
             configuration.get(SecurityKeys.POLICY_SERVICE),
-            host(),
+            localHostName(),
             StatementText.valueOf(
                 configuration.get(SecurityKeys.AUDIT_STATEMENTS).toUpperCase(Locale.ROOT))),
         configuration.get(SecurityKeys.AUDIT_LOG));
   }
 
-  private static String host() {
+  private static String localHostName() {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
@@ -193,10 +194,10 @@ public final class AuditFile implements AuditLog, AutoCloseable {
    * @return false if that took longer than the limit
    */
   public boolean flush(Duration limit) {
-    CountDownLatch passed = new CountDownLatch(1);
+    CountDownLatch flushLatch = new CountDownLatch(1);
     try {
-      return queue.offer(new QueueItem(null, passed), limit.toMillis(), TimeUnit.MILLISECONDS)
-          && passed.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return queue.offer(new QueueItem(null, flushLatch), limit.toMillis(), TimeUnit.MILLISECONDS)
+          && flushLatch.await(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

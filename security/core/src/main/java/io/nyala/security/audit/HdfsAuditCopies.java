@@ -53,15 +53,15 @@ public final class HdfsAuditCopies implements AutoCloseable {
    *
    * @param hadoopConfiguration configuration of the cluster's file systems
    * @param directory target directory in HDFS
-   * @param process name that identifies this process among all processes that copy to the
+   * @param processName name that identifies this process among all processes that copy to the
    *     directory; it must stay the same after a restart
    */
   public HdfsAuditCopies(
-      Configuration hadoopConfiguration, AuditFile audit, Path directory, String process) {
+      Configuration hadoopConfiguration, AuditFile audit, Path directory, String processName) {
     this.hadoopConfiguration = hadoopConfiguration;
     this.audit = audit;
     this.directory = directory;
-    String prefix = process.replaceAll("[^A-Za-z0-9.-]", "-");
+    String prefix = processName.replaceAll("[^A-Za-z0-9.-]", "-");
     this.copies =
         new AppendOnlyFileCopies(
             hadoopConfiguration,

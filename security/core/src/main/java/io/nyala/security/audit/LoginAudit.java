@@ -33,7 +33,7 @@ public final class LoginAudit {
    */
   public void recordAccepted(UserIdentity identity, String sessionId) {
     audit.record(
-        entry(
+        createRecord(
             identity.user(),
             identity.principal(),
             identity.isImpersonated() ? identity.realUser() : "",
@@ -52,12 +52,12 @@ public final class LoginAudit {
     }
     String shortened =
         reason.length() <= MAX_REASON_LENGTH ? reason : reason.substring(0, MAX_REASON_LENGTH);
-    if (!audit.offer(entry("", "", "", address, "", false, shortened, count))) {
+    if (!audit.offer(createRecord("", "", "", address, "", false, shortened, count))) {
       refusals.returnUnrecorded(UNKNOWN_USER, count);
     }
   }
 
-  private AuditRecord entry(
+  private AuditRecord createRecord(
       String user,
       String principal,
       String realUser,

@@ -36,19 +36,19 @@ public final class RefusalLimit {
   /**
    * Counts a refusal.
    *
-   * @param who name of a known user. Names that unknown clients choose must not be used, because
-   *     each name takes memory.
+   * @param userName name of a known user. Names that unknown clients choose must not be used,
+   *     because each name takes memory.
    * @return the event count for the record that the caller writes now, including earlier unrecorded
    *     refusals; 0 if the caller must not write a record
    */
-  public synchronized long count(String who) {
+  public synchronized long count(String userName) {
     long now = clock.millis() / 1000;
     if (now != currentSecond) {
       currentSecond = now;
       counts.values().removeIf(count -> count.unrecorded == 0);
       counts.values().forEach(count -> count.recorded = 0);
     }
-    RefusalCount count = counts.computeIfAbsent(who, name -> new RefusalCount());
+    RefusalCount count = counts.computeIfAbsent(userName, name -> new RefusalCount());
     if (count.recorded == MAX_RECORDS_PER_SECOND) {
       count.unrecorded++;
       return 0;
@@ -60,7 +60,7 @@ public final class RefusalLimit {
   }
 
   /** Adds refusals back to the unrecorded count after their record could not be written. */
-  public synchronized void returnUnrecorded(String who, long count) {
-    counts.computeIfAbsent(who, name -> new RefusalCount()).unrecorded += count;
+  public synchronized void returnUnrecorded(String userName, long count) {
+    counts.computeIfAbsent(userName, name -> new RefusalCount()).unrecorded += count;
   }
 }

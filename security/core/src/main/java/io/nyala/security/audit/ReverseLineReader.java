@@ -57,13 +57,13 @@ final class ReverseLineReader implements AutoCloseable {
    * that the total cost of copying a long line stays proportional to its length.
    */
   private void readPrecedingBlock() throws IOException {
-    int more = (int) Math.min(bufferPosition, Math.max(BLOCK_BYTES, unreadBytes));
-    byte[] longer = new byte[more + unreadBytes];
-    in.readFully(bufferPosition - more, longer, 0, more);
-    System.arraycopy(bytes, 0, longer, more, unreadBytes);
-    bytes = longer;
-    unreadBytes += more;
-    bufferPosition -= more;
+    int blockLength = (int) Math.min(bufferPosition, Math.max(BLOCK_BYTES, unreadBytes));
+    byte[] extendedBytes = new byte[blockLength + unreadBytes];
+    in.readFully(bufferPosition - blockLength, extendedBytes, 0, blockLength);
+    System.arraycopy(bytes, 0, extendedBytes, blockLength, unreadBytes);
+    bytes = extendedBytes;
+    unreadBytes += blockLength;
+    bufferPosition -= blockLength;
   }
 
   @Override

@@ -38,7 +38,7 @@ final class RotatingFile implements AutoCloseable {
   private final Predicate<Path> mayDelete;
   private @Nullable FileChannel channel;
   private LocalDate day = LocalDate.MIN;
-  private long size;
+  private long fileBytes;
 
   /**
    * @param mayDelete returns whether an old file may be deleted; other files are kept even beyond
@@ -65,15 +65,15 @@ final class RotatingFile implements AutoCloseable {
     FileChannel out = channel;
     if (out == null
         || !out.isOpen()
-        || (size > 0 && size + lines.length > maxBytes)
+        || (fileBytes > 0 && fileBytes + lines.length > maxBytes)
         || !day.equals(dayOf(now))) {
       out = openNewFile(now);
     }
-    long start = size;
+    long start = fileBytes;
     try {
       ByteBuffer buffer = ByteBuffer.wrap(lines);
       while (buffer.hasRemaining()) {
-        size += out.write(buffer);
+        fileBytes += out.write(buffer);
       }
     } catch (IOException e) {
       removePartialLine(out, start);
@@ -89,7 +89,7 @@ final class RotatingFile implements AutoCloseable {
   private void removePartialLine(FileChannel out, long start) {
     try {
       out.truncate(start);
-      size = start;
+      fileBytes = start;
     } catch (IOException ignored) {
       // The caller reports the original failure. The next attempt starts another file.
       channel = null;
@@ -99,15 +99,15 @@ final class RotatingFile implements AutoCloseable {
   private FileChannel openNewFile(Instant now) throws IOException {
     close();
     Files.createDirectories(directory);
-    FileChannel begun = null;
-    for (Instant time = now; begun == null; time = time.plusMillis(1)) {
-      begun = create(directory.resolve(fileName(time)));
+    FileChannel newChannel = null;
+    for (Instant time = now; newChannel == null; time = time.plusMillis(1)) {
+      newChannel = createIfAbsent(directory.resolve(fileName(time)));
     }
-    channel = begun;
-    size = 0;
+    channel = newChannel;
+    fileBytes = 0;
     day = dayOf(now);
     deleteOldest();
-    return begun;
+    return newChannel;
   }
 
   private String fileName(Instant time) {
@@ -118,7 +118,7 @@ final class RotatingFile implements AutoCloseable {
    * Creates a file. Returns null if it exists, which happens if two files are started within a
    * millisecond.
    */
-  private static @Nullable FileChannel create(Path file) throws IOException {
+  private static @Nullable FileChannel createIfAbsent(Path file) throws IOException {
     try {
       return FileChannel.open(
           file,

@@ -19,34 +19,34 @@ enum StatementText {
   }
 
   private static String redact(String statement) {
-    StringBuilder kept = new StringBuilder();
+    StringBuilder redacted = new StringBuilder();
     int i = 0;
     while (i < statement.length()) {
       char c = statement.charAt(i);
       int end = i + 1;
       if (c == '\'' || c == '"') {
         end = skipQuoted(statement, i);
-        kept.append("'?'");
+        redacted.append("'?'");
       } else if (c == '`') {
         end = skipQuoted(statement, i);
-        kept.append(statement, i, end);
+        redacted.append(statement, i, end);
       } else if (statement.startsWith("--", i)) {
         end = positionAfter(statement, "\n", i);
-        kept.append('\n');
+        redacted.append('\n');
       } else if (statement.startsWith("/*", i)) {
         end = positionAfter(statement, "*/", i + 2);
-        kept.append(' ');
+        redacted.append(' ');
       } else if (isWordCharacter(c)) {
         while (end < statement.length() && isWordCharacter(statement.charAt(end))) {
           end++;
         }
-        kept.append(c >= '0' && c <= '9' ? "?" : statement.substring(i, end));
+        redacted.append(c >= '0' && c <= '9' ? "?" : statement.substring(i, end));
       } else {
-        kept.append(c);
+        redacted.append(c);
       }
       i = end;
     }
-    return kept.toString();
+    return redacted.toString();
   }
 
   private static boolean isWordCharacter(char c) {

@@ -50,9 +50,9 @@ public final class BearerScheme implements HttpScheme {
   private BearerScheme(SiteConfiguration configuration, InstantSource clock) {
     this.userClaim = configuration.get(JwtKeys.USER_CLAIM);
     String issuer = configuration.get(JwtKeys.ISSUER);
-    JWTClaimsSet.Builder exact = new JWTClaimsSet.Builder();
+    JWTClaimsSet.Builder exactClaims = new JWTClaimsSet.Builder();
     if (!issuer.isEmpty()) {
-      exact.issuer(issuer);
+      exactClaims.issuer(issuer);
     }
     processor.setJWSTypeVerifier(TYPES);
     processor.setJWSKeySelector(
@@ -61,7 +61,7 @@ public final class BearerScheme implements HttpScheme {
     DefaultJWTClaimsVerifier<SecurityContext> claims =
         new DefaultJWTClaimsVerifier<>(
             Set.of(configuration.get(JwtKeys.AUDIENCE)),
-            exact.build(),
+            exactClaims.build(),
             Set.of("exp", userClaim),
             null) {
           @Override

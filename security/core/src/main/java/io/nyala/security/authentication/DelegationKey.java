@@ -32,8 +32,8 @@ public final class DelegationKey {
               + ".");
     }
     byte[] key = KeyFile.read(DelegationTokenKeys.KEY_FILE, Path.of(file));
-    Path decisions = Path.of(configuration.get(SecurityKeys.DECISION_KEY_FILE));
-    if (MessageDigest.isEqual(key, KeyFile.read(SecurityKeys.DECISION_KEY_FILE, decisions))) {
+    Path decisionKeyFile = Path.of(configuration.get(SecurityKeys.DECISION_KEY_FILE));
+    if (MessageDigest.isEqual(key, KeyFile.read(SecurityKeys.DECISION_KEY_FILE, decisionKeyFile))) {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           DelegationTokenKeys.KEY_FILE.name()

@@ -37,7 +37,7 @@ public final class DelegationTokens {
   private final Register register;
   private final Duration lifetime;
   private final Duration renewalPeriod;
-  private final int limit;
+  private final int maxTokensPerOwner;
   private final InstantSource clock;
   private final SecureRandom randomness = new SecureRandom();
 
@@ -65,20 +65,20 @@ public final class DelegationTokens {
    * @param key key that is the same on all coordinators and is used for nothing else
    * @param lifetime time after which a token cannot be renewed any longer
    * @param renewalPeriod time for which a token is valid after its issue and after each renewal
-   * @param limit maximum number of valid tokens per owner
+   * @param maxTokensPerOwner maximum number of valid tokens per owner
    */
   public DelegationTokens(
       SecretKey key,
       Register register,
       Duration lifetime,
       Duration renewalPeriod,
-      int limit,
+      int maxTokensPerOwner,
       InstantSource clock) {
     this.key = key;
     this.register = register;
     this.lifetime = lifetime;
     this.renewalPeriod = renewalPeriod;
-    this.limit = limit;
+    this.maxTokensPerOwner = maxTokensPerOwner;
     this.clock = clock;
   }
 
@@ -91,13 +91,13 @@ public final class DelegationTokens {
    * @throws NyalaException QUEUE_FULL if the owner has too many tokens
    */
   public String issue(UserIdentity owner, String renewer) {
-    if (register.count(ownerId(owner.user())) >= limit) {
+    if (register.count(ownerId(owner.user())) >= maxTokensPerOwner) {
       throw new NyalaException(
           ErrorCode.QUEUE_FULL,
           "User "
               + owner.user()
               + " has "
-              + limit
+              + maxTokensPerOwner
               + " delegation tokens, the limit ("
               + DelegationTokenKeys.LIMIT.name()
               + "). Cancel unused tokens, or wait until they expire.");
@@ -110,7 +110,8 @@ public final class DelegationTokens {
     identifier.setMasterKeyId(1);
     byte[] bytes = identifier.getBytes();
     register.put(
-        id(identifier, bytes), Math.min(now + renewalPeriod.toMillis(), identifier.getMaxDate()));
+        tokenId(identifier, bytes),
+        Math.min(now + renewalPeriod.toMillis(), identifier.getMaxDate()));
     LOG.info(
         "Issued a delegation token to {} for user {}, renewer {}",
         owner.realUser(),
@@ -139,7 +140,7 @@ public final class DelegationTokens {
           caller.user() + " tries to renew a token with renewer " + identifier.renewer());
     }
     register.put(
-        id(identifier, bytes),
+        tokenId(identifier, bytes),
         Math.min(clock.millis() + renewalPeriod.toMillis(), identifier.getMaxDate()));
   }
 
@@ -156,7 +157,7 @@ public final class DelegationTokens {
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED, caller.user() + " is not authorized to cancel the token");
     }
-    register.remove(id(identifier, bytes));
+    register.remove(tokenId(identifier, bytes));
   }
 
   /**
@@ -211,7 +212,7 @@ public final class DelegationTokens {
       throw invalidToken();
     }
     long now = clock.millis();
-    OptionalLong expiry = register.expiry(id(identifier, bytes));
+    OptionalLong expiry = register.expiry(tokenId(identifier, bytes));
     // Executors can write to the register, so its expiry alone cannot be trusted. Executors cannot
     // forge an identifier, so the maximum date in the identifier is checked as well.
     if (expiry.isEmpty() || expiry.getAsLong() <= now || identifier.getMaxDate() <= now) {
@@ -227,7 +228,7 @@ public final class DelegationTokens {
             + " Request a new one.");
   }
 
-  private static String id(TokenIdentifier identifier, byte[] bytes) {
+  private static String tokenId(TokenIdentifier identifier, byte[] bytes) {
     return ownerId(identifier.owner()) + "/" + digest(bytes);
   }
 

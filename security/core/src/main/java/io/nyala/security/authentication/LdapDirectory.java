@@ -103,11 +103,11 @@ public final class LdapDirectory {
           "The password is empty, or the user name contains invalid characters");
     }
     try (LDAPConnection connection = servers.getConnection()) {
-      bindAsSearcher(connection);
+      bindAsSearchAccount(connection);
       SearchResultEntry entry = findUserEntry(connection, name);
       connection.bind(new SimpleBindRequest(entry.getDN(), password));
       if (!requiredGroups.isEmpty()) {
-        bindAsSearcher(connection);
+        bindAsSearchAccount(connection);
         requireGroup(connection, entry.getDN());
       }
       String user = entry.getAttributeValue(configuration.get(LdapKeys.USER_ATTRIBUTE));
@@ -126,7 +126,7 @@ public final class LdapDirectory {
     }
   }
 
-  private void bindAsSearcher(LDAPConnection connection) throws LDAPException {
+  private void bindAsSearchAccount(LDAPConnection connection) throws LDAPException {
     connection.bind(new SimpleBindRequest(bindName, bindPassword));
   }
 
@@ -171,13 +171,13 @@ public final class LdapDirectory {
 
   private void requireGroup(LDAPConnection connection, String entry)
       throws LDAPException, HttpScheme.RefusedException {
-    Set<String> seen = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(List.of(entry));
-    while (!open.isEmpty() && seen.size() < MAX_GROUPS) {
+    Set<String> visitedGroups = new HashSet<>();
+    Deque<String> pendingEntries = new ArrayDeque<>(List.of(entry));
+    while (!pendingEntries.isEmpty() && visitedGroups.size() < MAX_GROUPS) {
       String filter =
           configuration
               .get(LdapKeys.GROUP_FILTER)
-              .replace("{dn}", Filter.encodeValue(open.remove()));
+              .replace("{dn}", Filter.encodeValue(pendingEntries.remove()));
       String attribute = configuration.get(LdapKeys.GROUP_ATTRIBUTE);
       for (SearchResultEntry group :
           search(connection, LdapKeys.GROUP_BASE, filter, attribute, MAX_GROUPS)) {
@@ -185,8 +185,8 @@ public final class LdapDirectory {
         if (name != null && requiredGroups.contains(name.toLowerCase(Locale.ROOT))) {
           return;
         }
-        if (seen.add(group.getDN()) && configuration.get(LdapKeys.GROUPS_NESTED)) {
-          open.add(group.getDN());
+        if (visitedGroups.add(group.getDN()) && configuration.get(LdapKeys.GROUPS_NESTED)) {
+          pendingEntries.add(group.getDN());
         }
       }
     }

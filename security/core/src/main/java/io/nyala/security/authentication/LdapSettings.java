@@ -47,15 +47,15 @@ final class LdapSettings {
   }
 
   private static void checkFilter(
-      ConfigKey<String> key, String place, SiteConfiguration configuration) {
+      ConfigKey<String> key, String placeholder, SiteConfiguration configuration) {
     String text = configuration.get(key);
     try {
-      Filter.create(text.replace(place, "x"));
+      Filter.create(text.replace(placeholder, "x"));
     } catch (LDAPException e) {
       throw invalid(key, "is not a valid LDAP filter: " + e.getMessage());
     }
-    if (!text.contains(place)) {
-      throw invalid(key, "does not contain " + place + ".");
+    if (!text.contains(placeholder)) {
+      throw invalid(key, "does not contain " + placeholder + ".");
     }
   }
 
@@ -113,7 +113,7 @@ final class LdapSettings {
     }
   }
 
-  private static NyalaException invalid(ConfigKey<?> key, String what) {
-    return new NyalaException(ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + what);
+  private static NyalaException invalid(ConfigKey<?> key, String problem) {
+    return new NyalaException(ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + problem);
   }
 }

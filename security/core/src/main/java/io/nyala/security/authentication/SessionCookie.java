@@ -36,10 +36,10 @@ public final class SessionCookie {
   /**
    * Issues a cookie that is valid only for the same address.
    *
-   * @param until when the proof of identity expires; the cookie expires then at the latest
+   * @param proofExpiry when the proof of identity expires; the cookie expires then at the latest
    */
-  public String issue(Proof proof, String address, Instant until) {
-    return issue(address + " " + proof.encode(), until);
+  public String issue(Proof proof, String address, Instant proofExpiry) {
+    return issue(address + " " + proof.encode(), proofExpiry);
   }
 
   /**
@@ -57,9 +57,10 @@ public final class SessionCookie {
     return issue(principal, Instant.MAX);
   }
 
-  private String issue(String principal, Instant until) {
+  private String issue(String principal, Instant proofExpiry) {
     Instant end = clock.instant().plus(lifetime);
-    String content = (until.isBefore(end) ? until : end).toEpochMilli() + ":" + principal;
+    String content =
+        (proofExpiry.isBefore(end) ? proofExpiry : end).toEpochMilli() + ":" + principal;
     return encode(content.getBytes(StandardCharsets.UTF_8)) + "." + encode(mac(content));
   }
 
@@ -75,8 +76,8 @@ public final class SessionCookie {
         return Optional.empty();
       }
       int colon = content.indexOf(':');
-      boolean alive = clock.millis() < Long.parseLong(content.substring(0, colon));
-      return alive ? Optional.of(content.substring(colon + 1)) : Optional.empty();
+      boolean isUnexpired = clock.millis() < Long.parseLong(content.substring(0, colon));
+      return isUnexpired ? Optional.of(content.substring(colon + 1)) : Optional.empty();
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }

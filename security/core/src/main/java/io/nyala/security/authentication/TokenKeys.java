@@ -35,23 +35,23 @@ final class TokenKeys {
    * Returns the source of the keys at a location, which is an https URL or the path of a file.
    * Responses of a URL are cached.
    */
-  static JWKSource<SecurityContext> of(String place) {
-    if (place.startsWith("http:")) {
+  static JWKSource<SecurityContext> of(String location) {
+    if (location.startsWith("http:")) {
       throw BearerScheme.invalid(
           JwtKeys.KEY_SET.name() + ": without TLS an attacker could replace the keys. Use https.");
     }
-    if (!place.startsWith("https:")) {
-      return new KeySetFile(Path.of(place));
+    if (!location.startsWith("https:")) {
+      return new KeySetFile(Path.of(location));
     }
     try {
       return JWKSourceBuilder.<SecurityContext>create(
-              URI.create(place).toURL(),
+              URI.create(location).toURL(),
               new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES))
           .retrying(true)
           .outageTolerant(true)
           .build();
     } catch (MalformedURLException | IllegalArgumentException e) {
-      throw BearerScheme.invalid(JwtKeys.KEY_SET.name() + ": " + place + " is not a valid URL.");
+      throw BearerScheme.invalid(JwtKeys.KEY_SET.name() + ": " + location + " is not a valid URL.");
     }
   }
 
@@ -80,10 +80,10 @@ final class TokenKeys {
     public synchronized List<JWK> get(JWKSelector selector, @Nullable SecurityContext context)
         throws KeySourceException {
       try {
-        FileTime now = Files.getLastModifiedTime(file);
-        if (!now.equals(modified)) {
+        FileTime currentModifiedTime = Files.getLastModifiedTime(file);
+        if (!currentModifiedTime.equals(modified)) {
           keys = JWKSet.load(file.toFile());
-          modified = now;
+          modified = currentModifiedTime;
         }
         return selector.select(keys);
       } catch (IOException | ParseException e) {

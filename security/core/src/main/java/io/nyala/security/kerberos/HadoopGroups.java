@@ -24,9 +24,9 @@ public final class HadoopGroups implements GroupProvider {
   private final Groups groups;
 
   public HadoopGroups(Configuration configuration) {
-    Configuration prompt = new Configuration(configuration);
-    HadoopPreference.set(prompt, CACHE_SECONDS_KEY, CACHE_SECONDS);
-    this.groups = new Groups(prompt);
+    Configuration shortCacheConfiguration = new Configuration(configuration);
+    HadoopPreference.set(shortCacheConfiguration, CACHE_SECONDS_KEY, CACHE_SECONDS);
+    this.groups = new Groups(shortCacheConfiguration);
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
     this.keytab = keytab;
     this.isInitiator = isInitiator;
     this.subject = logIn();
-    this.renewalScheduler = isInitiator ? scheduler(principal) : null;
+    this.renewalScheduler = isInitiator ? createScheduler(principal) : null;
     scheduleRenewal(delayUntilRenewal(subject));
   }
 
@@ -147,7 +147,7 @@ public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
     return keytab.toAbsolutePath();
   }
 
-  private static ScheduledExecutorService scheduler(String principal) {
+  private static ScheduledExecutorService createScheduler(String principal) {
     return Executors.newSingleThreadScheduledExecutor(
         DaemonThreads.named("kerberos-login-" + principal));
   }

@@ -173,9 +173,10 @@ public final class PrincipalMapping {
     return name;
   }
 
-  private static NyalaException principalRefused(String principal, String why) {
-    String shown = principal.replaceAll("[^A-Za-z0-9_.@/+-]", "?");
+  private static NyalaException principalRefused(String principal, String reason) {
+    String sanitizedPrincipal = principal.replaceAll("[^A-Za-z0-9_.@/+-]", "?");
     return new NyalaException(
-        ErrorCode.AUTHENTICATION_FAILED, "Principal " + shown + " is refused: " + why + ".");
+        ErrorCode.AUTHENTICATION_FAILED,
+        "Principal " + sanitizedPrincipal + " is refused: " + reason + ".");
   }
 }

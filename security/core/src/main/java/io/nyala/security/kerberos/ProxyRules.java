@@ -42,13 +42,13 @@ public final class ProxyRules {
     for (String key : hadoop.getPropsWithPrefix(PREFIX).keySet()) {
       int dot = key.lastIndexOf('.');
       if (dot > 0) {
-        rules.computeIfAbsent(key.substring(0, dot), name -> rule(hadoop, PREFIX + name));
+        rules.computeIfAbsent(key.substring(0, dot), name -> readRule(hadoop, PREFIX + name));
       }
     }
     return new ProxyRules(rules);
   }
 
-  private static Rule rule(Configuration hadoop, String prefix) {
+  private static Rule readRule(Configuration hadoop, String prefix) {
     return new Rule(
         new MachineList(hadoop.getTrimmed(prefix + ".hosts", "")),
         Set.copyOf(hadoop.getTrimmedStringCollection(prefix + ".users")),

@@ -19,10 +19,10 @@ public final class SpnegoToken {
    * @throws Exception a GSSException if there is no ticket or the KDC does not know the service
    */
   public static String header(KerberosLogin login, String host) throws Exception {
-    return login.call(() -> "Negotiate " + token(host));
+    return login.call(() -> "Negotiate " + createToken(host));
   }
 
-  private static String token(String host) throws GSSException {
+  private static String createToken(String host) throws GSSException {
     GSSManager manager = GSSManager.getInstance();
     GSSName service = manager.createName("HTTP@" + host, GSSName.NT_HOSTBASED_SERVICE);
     GSSContext context =

@@ -119,29 +119,30 @@ public final class UserIdentities {
       return proxy;
     }
     if (proxy.isImpersonated() || proxy.loggedInByToken() || !SafeNames.isSafe(user)) {
-      throw proxyDenied(proxy, user);
+      throw proxyDeniedError(proxy, user);
     }
-    Set<String> names = safeGroupsOf(user);
-    if (!proxies.permitsImpersonation(proxy.user(), proxy.clientAddress(), user, names)) {
-      throw proxyDenied(proxy, user);
+    Set<String> groupNames = safeGroupsOf(user);
+    if (!proxies.permitsImpersonation(proxy.user(), proxy.clientAddress(), user, groupNames)) {
+      throw proxyDeniedError(proxy, user);
     }
-    return new UserIdentity(user, proxy.principal(), names, proxy.clientAddress(), proxy.user());
+    return new UserIdentity(
+        user, proxy.principal(), groupNames, proxy.clientAddress(), proxy.user());
   }
 
-  private static NyalaException proxyDenied(UserIdentity proxy, String user) {
-    String shown = user.replaceAll("[^A-Za-z0-9_.@+-]", "?");
+  private static NyalaException proxyDeniedError(UserIdentity proxy, String user) {
+    String sanitizedUser = user.replaceAll("[^A-Za-z0-9_.@+-]", "?");
     LOG.warn(
         "{} ({}) at {} is not allowed to impersonate {}",
         proxy.realUser(),
         proxy.principal(),
         proxy.clientAddress(),
-        shown);
+        sanitizedUser);
     return new NyalaException(
         ErrorCode.PROXY_DENIED,
         "Failed to validate proxy privilege of "
             + proxy.realUser()
             + " for "
-            + shown
+            + sanitizedUser
             + (proxy.loggedInByToken()
                 ? "; users who logged in with a delegation token cannot impersonate others."
                 : "; check hadoop.proxyuser."
@@ -156,13 +157,13 @@ public final class UserIdentities {
    *     user's rights are not known then
    */
   public UserIdentity withCurrentGroups(UserIdentity identity) {
-    Set<String> names = safeGroupsOf(identity.user());
-    return names.equals(identity.groups()) ? identity : identity.withGroups(names);
+    Set<String> groupNames = safeGroupsOf(identity.user());
+    return groupNames.equals(identity.groups()) ? identity : identity.withGroups(groupNames);
   }
 
   private Set<String> safeGroupsOf(String user) {
-    Set<String> names = groups.groupsOf(user);
-    for (String name : names) {
+    Set<String> groupNames = groups.groupsOf(user);
+    for (String name : groupNames) {
       if (!SafeNames.isSafeGroup(name)) {
         throw new NyalaException(
             ErrorCode.AUTHENTICATION_FAILED,
@@ -172,6 +173,6 @@ public final class UserIdentities {
                 + " allowed.");
       }
     }
-    return names;
+    return groupNames;
   }
 }

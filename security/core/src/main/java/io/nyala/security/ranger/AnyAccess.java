@@ -74,10 +74,10 @@ final class AnyAccess {
       if (function != null) {
         return new FunctionObject(database, function);
       }
-      String named = requireNonNull(table);
+      String tableName = requireNonNull(table);
       return column == null
-          ? new TableObject(database, named)
-          : new ColumnObject(database, named, column);
+          ? new TableObject(database, tableName)
+          : new ColumnObject(database, tableName, column);
     }
   }
 
@@ -87,7 +87,7 @@ final class AnyAccess {
    */
   AnyAccess(
       RangerServiceDef definition, Collection<RangerPolicy> policies, @Nullable ServiceTags tags) {
-    this.hasDenyItems = policies.stream().anyMatch(AnyAccess::denies);
+    this.hasDenyItems = policies.stream().anyMatch(AnyAccess::hasDenials);
     this.accessTypes = hasDenyItems ? allowedAccessTypes(definition, policies) : Set.of();
     if (!hasDenyItems) {
       return;
@@ -104,7 +104,7 @@ final class AnyAccess {
     }
   }
 
-  private static boolean denies(RangerPolicy policy) {
+  private static boolean hasDenials(RangerPolicy policy) {
     return !policy.getDenyPolicyItems().isEmpty()
         || !policy.getAllowExceptions().isEmpty()
         || Boolean.TRUE.equals(policy.getIsDenyAllElse());
@@ -120,39 +120,39 @@ final class AnyAccess {
     for (RangerAccessTypeDef type : definition.getAccessTypes()) {
       implied.put(type.getName(), type.getImpliedGrants());
     }
-    Set<String> kinds = new LinkedHashSet<>();
-    kinds.add(SELECT);
+    Set<String> accessTypeNames = new LinkedHashSet<>();
+    accessTypeNames.add(SELECT);
     for (RangerPolicy policy : policies) {
       for (RangerPolicyItem item : policy.getPolicyItems()) {
         for (RangerPolicyItemAccess access : item.getAccesses()) {
           String kind = access.getType().substring(access.getType().indexOf(':') + 1);
-          kinds.add(kind);
-          kinds.addAll(implied.getOrDefault(kind, List.of()));
+          accessTypeNames.add(kind);
+          accessTypeNames.addAll(implied.getOrDefault(kind, List.of()));
         }
       }
     }
-    return kinds;
+    return accessTypeNames;
   }
 
   private void addSamples(Map<String, RangerPolicyResource> resource) {
     for (String database : names(resource.get("database"))) {
       Set<SampleObject> examples =
-          samplesByDatabase.computeIfAbsent(key(database), key -> new HashSet<>());
+          samplesByDatabase.computeIfAbsent(mapKey(database), key -> new HashSet<>());
       for (String function : names(resource.get("udf"))) {
         examples.add(new SampleObject(null, null, sampleName(function)));
       }
       for (String table : names(resource.get("table"))) {
-        boolean whole = true;
+        boolean coversWholeTable = true;
         for (String column : names(resource.get("column"))) {
           if (!column.equals("*")) {
-            whole = false;
+            coversWholeTable = false;
             examples.add(new SampleObject(sampleName(table), sampleName(column), null));
             sampleColumnsByTable
-                .computeIfAbsent(key(database) + "/" + key(table), key -> new HashSet<>())
+                .computeIfAbsent(mapKey(database) + "/" + mapKey(table), key -> new HashSet<>())
                 .add(sampleName(column));
           }
         }
-        if (whole) {
+        if (coversWholeTable) {
           examples.add(new SampleObject(sampleName(table), null, null));
         }
       }
@@ -168,7 +168,7 @@ final class AnyAccess {
         : resource.getValues().stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
   }
 
-  private static String key(String name) {
+  private static String mapKey(String name) {
     return name.contains("*") || name.contains("?") ? PATTERN_KEY : name;
   }
 
@@ -180,27 +180,28 @@ final class AnyAccess {
   /**
    * Decides whether the user has any right to the object or to something in it.
    *
-   * @param anything the answer of Ranger's engine for {@code _any}
-   * @param question evaluates a specific access type with Ranger's engine
+   * @param anyAccessDecision the answer of Ranger's engine for {@code _any}
+   * @param engineQuery evaluates a specific access type with Ranger's engine
    */
-  Decision decide(SecurableObject object, Decision anything, EngineQuery question) {
-    if (!hasDenyItems || !anything.determined()) {
-      return anything;
+  Decision decide(SecurableObject object, Decision anyAccessDecision, EngineQuery engineQuery) {
+    if (!hasDenyItems || !anyAccessDecision.determined()) {
+      return anyAccessDecision;
     }
-    Decision refused = new Decision(true, false, anything.allowed() ? -1 : anything.policyId());
-    Stream<SecurableObject> witnesses = Stream.concat(Stream.of(object), samplesWithin(object));
-    for (SecurableObject each : (Iterable<SecurableObject>) witnesses::iterator) {
+    Decision denial =
+        new Decision(true, false, anyAccessDecision.allowed() ? -1 : anyAccessDecision.policyId());
+    Stream<SecurableObject> candidates = Stream.concat(Stream.of(object), samplesWithin(object));
+    for (SecurableObject each : (Iterable<SecurableObject>) candidates::iterator) {
       for (String kind : accessTypes) {
-        Decision decision = question.ask(each, kind);
+        Decision decision = engineQuery.ask(each, kind);
         if (decision.allowed()) {
           return decision;
         }
-        if (decision.determined() && refused.policyId() < 0) {
-          refused = decision;
+        if (decision.determined() && denial.policyId() < 0) {
+          denial = decision;
         }
       }
     }
-    return refused;
+    return denial;
   }
 
   private Stream<SecurableObject> samplesWithin(SecurableObject object) {

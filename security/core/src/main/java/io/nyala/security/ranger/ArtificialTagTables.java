@@ -31,11 +31,11 @@ import org.apache.ranger.plugin.util.ServiceTags;
 record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern> patterns) {
   private static final String DATABASE = "/tag";
 
-  static ArtificialTagTables of(Collection<RangerPolicy> ofTags, ServiceTags known) {
+  static ArtificialTagTables of(Collection<RangerPolicy> tagPolicies, ServiceTags storedTags) {
     Set<Long> ids = new HashSet<>();
     Set<String> names = new TreeSet<>();
     List<Pattern> patterns = new ArrayList<>();
-    for (RangerPolicy policy : ofTags) {
+    for (RangerPolicy policy : tagPolicies) {
       ids.add(policy.getId());
       for (Map<String, RangerPolicyResource> resources : PolicyJson.resources(policy)) {
         RangerPolicyResource tags = resources.get("tag");
@@ -44,8 +44,8 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
         }
       }
     }
-    if (known.getTags() != null) {
-      known.getTags().values().forEach(tag -> names.add(tag.getType()));
+    if (storedTags.getTags() != null) {
+      storedTags.getTags().values().forEach(tag -> names.add(tag.getType()));
     }
     return new ArtificialTagTables(ids, names, patterns);
   }
@@ -64,17 +64,19 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
   }
 
   /** Returns a copy of the stored tags to which the artificial tables and their tags are added. */
-  ServiceTags addTo(ServiceTags known) {
+  ServiceTags addTo(ServiceTags storedTags) {
     List<RangerServiceResource> resources =
-        new ArrayList<>(TagMatch.orEmpty(known.getServiceResources()));
-    Map<Long, RangerTag> tags = new HashMap<>(known.getTags() == null ? Map.of() : known.getTags());
-    Map<Long, List<Long>> ofResources =
-        new HashMap<>(known.getResourceToTagIds() == null ? Map.of() : known.getResourceToTagIds());
+        new ArrayList<>(TagMatch.orEmpty(storedTags.getServiceResources()));
+    Map<Long, RangerTag> tags =
+        new HashMap<>(storedTags.getTags() == null ? Map.of() : storedTags.getTags());
+    Map<Long, List<Long>> tagIdsByResource =
+        new HashMap<>(
+            storedTags.getResourceToTagIds() == null ? Map.of() : storedTags.getResourceToTagIds());
     long id = Long.MIN_VALUE; // Real tags never have ids this low.
     for (String name : names) {
       RangerServiceResource table =
           new RangerServiceResource(
-              known.getServiceName(),
+              storedTags.getServiceName(),
               new HashMap<>(
                   Map.of(
                       "database", new RangerPolicyResource(DATABASE),
@@ -85,13 +87,13 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
       RangerTag tag = new RangerTag(name, new HashMap<>());
       tag.setId(id);
       tags.put(id, tag);
-      ofResources.put(id, new ArrayList<>(List.of(id)));
+      tagIdsByResource.put(id, new ArrayList<>(List.of(id)));
       id++;
     }
-    ServiceTags all = new ServiceTags(known);
+    ServiceTags all = new ServiceTags(storedTags);
     all.setServiceResources(resources);
     all.setTags(tags);
-    all.setResourceToTagIds(ofResources);
+    all.setResourceToTagIds(tagIdsByResource);
     return all;
   }
 

@@ -32,13 +32,13 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   @Override
   public void require(AccessContext context, AccessRequest request, Set<String> tags) {
     for (String tag : tags) {
-      Optional<Long> denying = findDenyingPolicy(context, request, tag);
-      if (denying.isPresent()) {
+      Optional<Long> denyingPolicyId = findDenyingPolicy(context, request, tag);
+      if (denyingPolicyId.isPresent()) {
         Verdict verdict =
             new Verdict(
                 request,
                 false,
-                denying.get(),
+                denyingPolicyId.get(),
                 policies.current().map(PolicyEngine::policySet).orElse(null),
                 "a policy on the tag " + tag + " denies");
         new DecisionAudit(audit, clock).record(context, List.of(verdict));
@@ -92,24 +92,25 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
       return Map.of();
     }
     Map<String, String> masks = new HashMap<>();
-    Map<Long, List<String>> maskedBy = new TreeMap<>();
+    Map<Long, List<String>> maskedColumnsByPolicy = new TreeMap<>();
     tags.forEach(
         (column, names) ->
-            mask(engine.get(), probes.get(), context, column, names)
+            evaluateMask(engine.get(), probes.get(), context, column, names)
                 .ifPresent(
                     mask -> {
                       masks.put(column, mask.expression());
-                      maskedBy
+                      maskedColumnsByPolicy
                           .computeIfAbsent(mask.policyId(), id -> new ArrayList<>())
                           .add(column);
                     }));
-    new DecisionAudit(audit, clock).recordMasks(context, engine.get().policySet(), table, maskedBy);
+    new DecisionAudit(audit, clock)
+        .recordMasks(context, engine.get().policySet(), table, maskedColumnsByPolicy);
     return masks;
   }
 
   private record Mask(long policyId, String expression) {}
 
-  private static Optional<Mask> mask(
+  private static Optional<Mask> evaluateMask(
       PolicyEngine engine,
       ArtificialTagTables probes,
       AccessContext context,
@@ -117,7 +118,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
       Set<String> tags) {
     for (String tag : tags) {
       RangerAccessResult result =
-          mask(engine, context, ArtificialTagTables.probeColumn(tag, column));
+          evaluateMask(engine, context, ArtificialTagTables.probeColumn(tag, column));
       if (result == null) {
         return Optional.of(new Mask(UNKNOWN_POLICY, "NULL"));
       }
@@ -135,7 +136,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   }
 
   /** Evaluates the masks of a column; null if the engine gives no answer. */
-  private static @Nullable RangerAccessResult mask(
+  private static @Nullable RangerAccessResult evaluateMask(
       PolicyEngine engine, AccessContext context, ColumnObject probe) {
     try {
       return engine.evaluateMask(context.identity(), probe);

@@ -30,9 +30,9 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
   void record(AccessContext context, List<Verdict> verdicts) {
     Map<Group, List<Verdict>> groups = new LinkedHashMap<>();
     for (Verdict verdict : verdicts) {
-      groups.computeIfAbsent(group(verdict), key -> new ArrayList<>()).add(verdict);
+      groups.computeIfAbsent(groupOf(verdict), key -> new ArrayList<>()).add(verdict);
     }
-    groups.forEach((group, members) -> audit.record(entry(context, group, members)));
+    groups.forEach((group, members) -> audit.record(createRecord(context, group, members)));
   }
 
   /**
@@ -42,7 +42,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
   void recordRowFilter(
       AccessContext context, PolicySet policySet, TableObject table, long policyId, String text) {
     audit.record(
-        entry(
+        createRecord(
             context,
             policySet,
             table,
@@ -65,7 +65,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
     columns.forEach(
         (policyId, names) ->
             audit.record(
-                entry(
+                createRecord(
                     context,
                     policySet,
                     table,
@@ -75,12 +75,12 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
                     names.stream().sorted().toList())));
   }
 
-  private AuditRecord entry(
+  private AuditRecord createRecord(
       AccessContext context,
       PolicySet policySet,
       TableObject table,
       long policyId,
-      String what,
+      String restrictionKind,
       String filterDigest,
       List<String> maskedColumns) {
     return new AuditRecord(
@@ -98,12 +98,12 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
         policyId,
         policySet.policyVersion(),
         policySet.roleVersion(),
-        what + APPLIES_SUFFIX,
+        restrictionKind + APPLIES_SUFFIX,
         filterDigest,
         maskedColumns);
   }
 
-  private static Group group(Verdict verdict) {
+  private static Group groupOf(Verdict verdict) {
     String resource =
         verdict.request().object() instanceof ColumnObject column
             ? column.database() + "/" + column.table()
@@ -133,7 +133,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
     return object instanceof SecurableObject.FunctionObject ? "@udf" : "@global";
   }
 
-  private AuditRecord entry(AccessContext context, Group group, List<Verdict> members) {
+  private AuditRecord createRecord(AccessContext context, Group group, List<Verdict> members) {
     PolicySet policySet = members.get(0).policySet();
     List<String> columns = new ArrayList<>();
     for (Verdict member : members) {

@@ -87,51 +87,51 @@ final class DecisionCache {
   /**
    * Returns the row filter and masks of a table. If the engine throws, the failure is not cached.
    */
-  View of(UserIdentity identity, TableRead reading, Function<TableRead, View> engine) {
-    return memoize(views, identity, engine, DecisionCache::cacheWeight).apply(reading);
+  View of(UserIdentity identity, TableRead tableRead, Function<TableRead, View> engine) {
+    return memoize(views, identity, engine, DecisionCache::cacheWeight).apply(tableRead);
   }
 
   /**
    * Returns the weight of a cached row filter with masks, measured in decisions; 0 if the result
    * must not be cached.
    */
-  private static int cacheWeight(TableRead reading) {
-    boolean endless =
-        reading.table().path().length() > MAX_NAME_LENGTH
-            || reading.columns().stream().anyMatch(column -> column.length() > MAX_NAME_LENGTH);
-    return endless ? 0 : 1 + reading.columns().size();
+  private static int cacheWeight(TableRead tableRead) {
+    boolean hasOverlongName =
+        tableRead.table().path().length() > MAX_NAME_LENGTH
+            || tableRead.columns().stream().anyMatch(column -> column.length() > MAX_NAME_LENGTH);
+    return hasOverlongName ? 0 : 1 + tableRead.columns().size();
   }
 
   private <Q, A> Function<Q, A> memoize(
       Map<Subject, Map<Q, A>> answers,
       UserIdentity identity,
       Function<Q, A> engine,
-      ToIntFunction<Q> sizes) {
+      ToIntFunction<Q> weigher) {
     Subject subject =
         new Subject(
             identity.user(),
             identity.groups(),
             identity.activeRoles(),
             dependsOnAddress ? identity.clientAddress() : "");
-    Map<Q, A> known = answers.computeIfAbsent(subject, unused -> new ConcurrentHashMap<>());
+    Map<Q, A> cachedAnswers = answers.computeIfAbsent(subject, unused -> new ConcurrentHashMap<>());
     return question -> {
-      A before = known.get(question);
-      if (before != null) {
-        return before;
+      A cachedAnswer = cachedAnswers.get(question);
+      if (cachedAnswer != null) {
+        return cachedAnswer;
       }
       A answer = engine.apply(question);
-      int more = sizes.applyAsInt(question);
-      if (more == 0) {
+      int weight = weigher.applyAsInt(question);
+      if (weight == 0) {
         return answer;
       }
-      if (size.addAndGet(more) > MAX_DECISIONS) {
+      if (size.addAndGet(weight) > MAX_DECISIONS) {
         // The whole cache is cleared. This is simpler than finding old entries, and it happens
         // rarely.
         decisions.clear();
         views.clear();
         size.set(0);
       } else {
-        known.put(question, answer);
+        cachedAnswers.put(question, answer);
       }
       return answer;
     };

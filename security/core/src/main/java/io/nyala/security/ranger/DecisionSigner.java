@@ -59,10 +59,10 @@ public final class DecisionSigner implements DecisionVerifier {
     }
   }
 
-  private static NyalaException invalid(AccessDecision decision, String why) {
+  private static NyalaException invalid(AccessDecision decision, String problem) {
     return new NyalaException(
         ErrorCode.INVALID_DECISION,
-        "The access decision for table " + decision.table() + " " + why + ".");
+        "The access decision for table " + decision.table() + " " + problem + ".");
   }
 
   private byte[] mac(AccessDecision decision) {

@@ -45,13 +45,13 @@ final class GrantListing {
   }
 
   private static void addGrants(List<Grant> grants, RangerPolicy policy, RangerPolicyItem item) {
-    Map<Grantee.Kind, List<String>> lists =
+    Map<Grantee.Kind, List<String>> granteesByKind =
         Map.of(
             Grantee.Kind.USER, item.getUsers(),
             Grantee.Kind.GROUP, item.getGroups(),
             Grantee.Kind.ROLE, item.getRoles());
     for (Grantee.Kind kind : Grantee.Kind.values()) {
-      for (String name : lists.getOrDefault(kind, List.of())) {
+      for (String name : granteesByKind.getOrDefault(kind, List.of())) {
         for (RangerPolicyItemAccess access : item.getAccesses()) {
           grants.add(
               new Grant(
@@ -69,9 +69,13 @@ final class GrantListing {
   }
 
   private static Grant.Resource resource(Map<String, RangerPolicyResource> resources) {
-    String other = resources.containsKey("url") ? names(resources, "url") : names(resources, "udf");
+    String urlOrFunction =
+        resources.containsKey("url") ? names(resources, "url") : names(resources, "udf");
     return new Grant.Resource(
-        names(resources, "database"), names(resources, "table"), names(resources, "column"), other);
+        names(resources, "database"),
+        names(resources, "table"),
+        names(resources, "column"),
+        urlOrFunction);
   }
 
   private static String names(Map<String, RangerPolicyResource> resources, String kind) {

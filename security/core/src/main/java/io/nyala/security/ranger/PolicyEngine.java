@@ -121,8 +121,8 @@ final class PolicyEngine {
     List<Long> unevaluableIds = new ArrayList<>();
     all.stream().filter(hardening::harden).map(RangerPolicy::getId).forEach(unevaluableIds::add);
     ServicePolicies.TagPolicies tagPolicies = policies.getTagPolicies();
-    boolean tagged = tagPolicies != null && hasPolicies(tagPolicies);
-    if (tagged) {
+    boolean hasTagPolicies = tagPolicies != null && hasPolicies(tagPolicies);
+    if (hasTagPolicies) {
       PolicyHardening ofTags = new PolicyHardening(tagPolicies.getServiceDef());
       tagPolicies.getPolicies().stream()
           .filter(ofTags::harden)
@@ -135,17 +135,17 @@ final class PolicyEngine {
     boolean needsClientAddress = all.stream().anyMatch(PolicyEngine::hasConditions);
     RangerBasePlugin systemPlugin =
         createPlugin(SystemDatabasePolicies.of(policies), null, policySet.roles());
-    ServiceTags known = policySet.tags();
+    ServiceTags storedTags = policySet.tags();
     Optional<ArtificialTagTables> probes =
-        tagged && known != null
-            ? Optional.of(ArtificialTagTables.of(tagPolicies.getPolicies(), known))
+        hasTagPolicies && storedTags != null
+            ? Optional.of(ArtificialTagTables.of(tagPolicies.getPolicies(), storedTags))
             : Optional.empty();
     RangerBasePlugin plugin =
         createPlugin(
             policies,
-            probes.map(each -> each.addTo(requireNonNull(known))).orElse(null),
+            probes.map(each -> each.addTo(requireNonNull(storedTags))).orElse(null),
             policySet.roles());
-    if (tagged && plugin.getTagsVersion() != policySet.tagVersion()) {
+    if (hasTagPolicies && plugin.getTagsVersion() != policySet.tagVersion()) {
       throw new PolicyRejectedException(
           "Ranger's engine did not accept version " + policySet.tagVersion() + " of the tags");
     }
@@ -154,7 +154,7 @@ final class PolicyEngine {
         plugin,
         systemPlugin,
         probes,
-        new AnyAccess(requireNonNull(policies.getServiceDef()), all, known),
+        new AnyAccess(requireNonNull(policies.getServiceDef()), all, storedTags),
         needsClientAddress,
         all.stream().anyMatch(PolicyHardening::grantsToOwner),
         unevaluableIds,
@@ -164,7 +164,7 @@ final class PolicyEngine {
   private static RangerBasePlugin createPlugin(
       ServicePolicies policies, @Nullable ServiceTags tags, RangerRoles roles) {
     if (policies.getPolicies().isEmpty()) {
-      policies.setPolicies(List.of(inertPolicy(policies)));
+      policies.setPolicies(List.of(createInertPolicy(policies)));
     }
     RangerBasePlugin plugin =
         new RangerBasePlugin(
@@ -222,7 +222,7 @@ final class PolicyEngine {
    * Creates a policy without effect. Ranger refuses an empty list of policies and would keep the
    * previous ones.
    */
-  private static RangerPolicy inertPolicy(ServicePolicies policies) {
+  private static RangerPolicy createInertPolicy(ServicePolicies policies) {
     RangerPolicy policy = new RangerPolicy();
     policy.setId(0L);
     policy.setService(policies.getServiceName());
@@ -261,13 +261,13 @@ final class PolicyEngine {
 
   /** Returns the tags that are assigned to a column in the policy store. */
   Set<String> tagsOf(SecurableObject.ColumnObject column) {
-    ServiceTags known = policySet.tags();
-    return known == null
+    ServiceTags storedTags = policySet.tags();
+    return storedTags == null
         ? Set.of()
         : TagMatch.of(
             Map.of(
                 "database", column.database(), "table", column.table(), "column", column.column()),
-            known);
+            storedTags);
   }
 
   /** Returns the last editor of a policy; empty if the editor is not known. */
@@ -319,18 +319,21 @@ final class PolicyEngine {
    * listing.
    */
   Function<AccessRequest, Decision> decisionsFor(UserIdentity identity) {
-    Function<AccessRequest, Decision> ask = request -> decide(identity, request);
-    return decisionCache == null ? ask : decisionCache.of(identity, ask);
+    Function<AccessRequest, Decision> evaluator = request -> decide(identity, request);
+    return decisionCache == null ? evaluator : decisionCache.of(identity, evaluator);
   }
 
   /**
    * Returns the row filter and the masks of a table for a user.
    *
-   * @param ask evaluates the policies with {@link #evaluateRowFilter} and {@link #evaluateMask};
-   *     called only if the result is not cached
+   * @param evaluator evaluates the policies with {@link #evaluateRowFilter} and {@link
+   *     #evaluateMask}; called only if the result is not cached
    */
-  View filterAndMasks(UserIdentity identity, TableRead reading, Function<TableRead, View> ask) {
-    return decisionCache == null ? ask.apply(reading) : decisionCache.of(identity, reading, ask);
+  View filterAndMasks(
+      UserIdentity identity, TableRead tableRead, Function<TableRead, View> evaluator) {
+    return decisionCache == null
+        ? evaluator.apply(tableRead)
+        : decisionCache.of(identity, tableRead, evaluator);
   }
 
   private Decision decide(UserIdentity identity, AccessRequest request) {
@@ -357,12 +360,14 @@ final class PolicyEngine {
    */
   private @Nullable RangerAccessResult evaluateAccess(
       UserIdentity identity, SecurableObject object, String access, boolean byOwner) {
-    RangerAccessResult withAll =
+    RangerAccessResult resultWithAllRoles =
         evaluateAccess(identity, object, access, byOwner, rolesOf(identity));
     // The first evaluation uses all roles, because a user must not avoid the denials of a role by
     // deactivating it.
-    return withAll == null || !withAll.getIsAllowed() || identity.hasAllRoles()
-        ? withAll
+    return resultWithAllRoles == null
+            || !resultWithAllRoles.getIsAllowed()
+            || identity.hasAllRoles()
+        ? resultWithAllRoles
         : evaluateAccess(identity, object, access, byOwner, activeRoles(identity));
   }
 
@@ -405,11 +410,11 @@ final class PolicyEngine {
   private Set<String> activeRoles(UserIdentity identity) {
     Set<String> active = new HashSet<>(identity.activeRoles());
     active.retainAll(rolesOf(identity));
-    boolean more = !active.isEmpty();
-    while (more) {
-      more = false;
+    boolean addedRole = !active.isEmpty();
+    while (addedRole) {
+      addedRole = false;
       for (RangerRole role : policySet.roles().getRangerRoles()) {
-        more |=
+        addedRole |=
             role.getRoles().stream().anyMatch(member -> active.contains(member.getName()))
                 && active.add(role.getName());
       }

@@ -65,8 +65,8 @@ public final class PolicyInquiry implements AutoCloseable {
    */
   public static PolicyInquiry of(PolicySet policySet, Instant time) {
     Set<RangerRole> roles = new HashSet<>();
-    Set<RangerRole> known = policySet.roles().getRangerRoles();
-    for (RangerRole role : known == null ? Set.<RangerRole>of() : known) {
+    Set<RangerRole> existingRoles = policySet.roles().getRangerRoles();
+    for (RangerRole role : existingRoles == null ? Set.<RangerRole>of() : existingRoles) {
       List<RangerRole.RoleMember> users = new ArrayList<>(role.getUsers());
       users.add(new RangerRole.RoleMember(artificialMemberOf(role.getName()), false));
       role.setUsers(users);
@@ -104,7 +104,7 @@ public final class PolicyInquiry implements AutoCloseable {
       @Nullable List<StatementEvaluation.Decision> decisions) {
     /** Creates the answer for a statement. The answer's policy id is that of the first denial. */
     public static Answer of(StatementEvaluation.Answer answer) {
-      long denying =
+      long denyingPolicyId =
           answer.decisions().stream()
               .filter(decision -> !decision.allowed())
               .mapToLong(StatementEvaluation.Decision::policyId)
@@ -112,7 +112,7 @@ public final class PolicyInquiry implements AutoCloseable {
               .orElse(-1);
       return new Answer(
           answer.allowed(),
-          denying,
+          denyingPolicyId,
           answer.allowed() ? "policies allow" : answer.reason(),
           null,
           null,
@@ -160,7 +160,7 @@ public final class PolicyInquiry implements AutoCloseable {
   public Answer ask(UserIdentity identity, AccessAction action, SecurableObject object) {
     RangerAccessControl control = accessControl(entry -> {}, PolicyLookups.NONE);
     Verdict verdict = control.decide(identity, new AccessRequest(action, object));
-    String column = object instanceof ColumnObject asked ? asked.column() : "";
+    String column = object instanceof ColumnObject columnObject ? columnObject.column() : "";
     Optional<TablePolicy> policy =
         verdict.allowed()
             ? tablePolicy(control, identity, object, column.isEmpty() ? List.of() : List.of(column))
@@ -219,11 +219,11 @@ public final class PolicyInquiry implements AutoCloseable {
    */
   public List<Holder> holders(
       AccessAction action, SecurableObject object, Function<String, Set<String>> groups) {
-    RangerResourceACLs lists = engine.holders(object, action.rangerName(), time);
+    RangerResourceACLs acls = engine.holders(object, action.rangerName(), time);
     List<Holder> holders = new ArrayList<>();
-    addHolders(holders, Grantee.Kind.USER, action, lists.getUserACLs());
-    addHolders(holders, Grantee.Kind.GROUP, action, lists.getGroupACLs());
-    addHolders(holders, Grantee.Kind.ROLE, action, lists.getRoleACLs());
+    addHolders(holders, Grantee.Kind.USER, action, acls.getUserACLs());
+    addHolders(holders, Grantee.Kind.GROUP, action, acls.getGroupACLs());
+    addHolders(holders, Grantee.Kind.ROLE, action, acls.getRoleACLs());
     if (action != AccessAction.SELECT) {
       return holders;
     }
@@ -289,7 +289,7 @@ public final class PolicyInquiry implements AutoCloseable {
             : tags.getServiceResources().stream().map(RangerServiceResource::getResourceElements);
     return Stream.concat(masked, tagged)
         .filter(resource -> resource.containsKey("column"))
-        .filter(resource -> namesTable(resource, object))
+        .filter(resource -> listsTable(resource, object))
         .flatMap(resource -> resource.get("column").getValues().stream())
         .map(PolicyInquiry::normalizeName)
         .filter(name -> !name.isEmpty())
@@ -297,7 +297,7 @@ public final class PolicyInquiry implements AutoCloseable {
         .toList();
   }
 
-  private static boolean namesTable(
+  private static boolean listsTable(
       Map<String, RangerPolicyResource> resource, SecurableObject table) {
     return PolicyEngine.resource(table).entrySet().stream()
         .allMatch(
@@ -311,8 +311,8 @@ public final class PolicyInquiry implements AutoCloseable {
       List<Holder> holders,
       Grantee.Kind kind,
       AccessAction action,
-      Map<String, Map<String, AccessResult>> lists) {
-    lists.forEach(
+      Map<String, Map<String, AccessResult>> acls) {
+    acls.forEach(
         (name, accesses) -> {
           AccessResult result = accesses.get(action.rangerName());
           if (result != null && result.getResult() != RangerPolicyEvaluator.ACCESS_UNDETERMINED) {

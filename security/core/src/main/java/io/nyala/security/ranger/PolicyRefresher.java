@@ -41,7 +41,7 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private volatile long lastContactMillis;
 
   @GuardedBy("this")
-  private boolean failing;
+  private boolean isFailing;
 
   /**
    * @param maxStaleness how long policies stay in force without confirmation by the policy admin;
@@ -126,32 +126,32 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
       PolicyEngine current = engine;
       long policyVersion = current == null ? -1 : current.policySet().policyVersion();
       long roleVersion = current == null ? -1 : current.policySet().roleVersion();
-      Optional<PolicySet> changed = source.fetch(policyVersion, roleVersion);
-      if (changed.isPresent()) {
-        activate(changed.get());
+      Optional<PolicySet> changedPolicies = source.fetch(policyVersion, roleVersion);
+      if (changedPolicies.isPresent()) {
+        activate(changedPolicies.get());
       }
       lastContactMillis = clock.millis();
       cache.confirm(lastContactMillis);
-      failing = false;
+      isFailing = false;
       ready.complete(null);
     } catch (IOException | RuntimeException | LinkageError e) {
-      if (!failing) {
+      if (!isFailing) {
         log.error(
             "Policies cannot be refreshed, so {}",
             engine == null ? "all access is denied" : "the last known policies stay in force",
             e);
       }
-      failing = true;
+      isFailing = true;
       if (current().isPresent()) {
         ready.complete(null);
       }
     }
   }
 
-  private void activate(PolicySet changed) throws IOException {
-    byte[] content = PolicyCacheFile.encode(changed);
+  private void activate(PolicySet changedPolicies) throws IOException {
+    byte[] content = PolicyCacheFile.encode(changedPolicies);
     try {
-      engine = PolicyEngine.build(changed);
+      engine = PolicyEngine.build(changedPolicies);
     } catch (RuntimeException | LinkageError e) {
       // The old policies are known to be outdated: they may still allow what was revoked.
       engine = null;
@@ -160,8 +160,8 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
     }
     log.info(
         "Policies of version {} and roles of version {} are in force",
-        changed.policyVersion(),
-        changed.roleVersion());
+        changedPolicies.policyVersion(),
+        changedPolicies.roleVersion());
     try {
       cache.write(content);
     } catch (IOException e) {

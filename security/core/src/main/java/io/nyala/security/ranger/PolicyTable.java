@@ -101,10 +101,10 @@ public final class PolicyTable {
       return PolicyMacros.restoreMacros(filter.getRowFilterInfo().getFilterExpr());
     }
     if (item instanceof RangerDataMaskPolicyItem mask && mask.getDataMaskInfo() != null) {
-      String own = mask.getDataMaskInfo().getValueExpr();
-      return own == null || own.isEmpty()
+      String customExpression = mask.getDataMaskInfo().getValueExpr();
+      return customExpression == null || customExpression.isEmpty()
           ? mask.getDataMaskInfo().getDataMaskType()
-          : PolicyMacros.restoreMacros(own);
+          : PolicyMacros.restoreMacros(customExpression);
     }
     return null;
   }

@@ -42,8 +42,8 @@ public final class PrivilegeStore {
     this.service = service;
   }
 
-  private static String userParameter(UserIdentity by) {
-    return "execUser=" + PolicyAdminClient.encode(by.user());
+  private static String userParameter(UserIdentity actingUser) {
+    return "execUser=" + PolicyAdminClient.encode(actingUser.user());
   }
 
   private String serviceParameter() {
@@ -56,34 +56,36 @@ public final class PrivilegeStore {
    * @throws NyalaException ACCESS_DENIED; DDL_FAILED if the role exists; POLICY_UNAVAILABLE if the
    *     policy admin cannot be reached, which also applies to the other methods that call it
    */
-  public void createRole(UserIdentity by, String role) {
+  public void createRole(UserIdentity actingUser, String role) {
     RangerRole created = new RangerRole();
     created.setName(role);
-    created.setCreatedByUser(by.user());
+    created.setCreatedByUser(actingUser.user());
     admin.call("POST", ROLES_PATH + "?" + serviceParameter(), created);
     refresh.run();
   }
 
-  public void dropRole(UserIdentity by, String role) {
-    admin.call("DELETE", rolePath(by, role), null);
+  public void dropRole(UserIdentity actingUser, String role) {
+    admin.call("DELETE", rolePath(actingUser, role), null);
     refresh.run();
   }
 
-  private String rolePath(UserIdentity by, String role) {
+  private String rolePath(UserIdentity actingUser, String role) {
     return ROLES_PATH
         + "/name/"
         + PolicyAdminClient.encode(role)
         + "?"
-        + userParameter(by)
+        + userParameter(actingUser)
         + "&"
         + serviceParameter();
   }
 
   /** Returns all roles. Only for administrators. */
-  public List<String> roles(UserIdentity by) {
+  public List<String> roles(UserIdentity actingUser) {
     return names(
         admin.call(
-            "GET", ROLES_PATH + "/names?" + userParameter(by) + "&" + serviceParameter(), null));
+            "GET",
+            ROLES_PATH + "/names?" + userParameter(actingUser) + "&" + serviceParameter(),
+            null));
   }
 
   private static List<String> names(JsonNode list) {
@@ -94,9 +96,9 @@ public final class PrivilegeStore {
   }
 
   /** Returns whether the user is an administrator of the policy admin, who may see everything. */
-  public boolean isAdministrator(UserIdentity by) {
+  public boolean isAdministrator(UserIdentity actingUser) {
     try {
-      roles(by);
+      roles(actingUser);
       return true;
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED) {
@@ -107,11 +109,11 @@ public final class PrivilegeStore {
   }
 
   /** Returns the members of a role. */
-  public List<RoleMembership> members(UserIdentity by, String role) {
-    JsonNode found = admin.call("GET", rolePath(by, role), null);
+  public List<RoleMembership> members(UserIdentity actingUser, String role) {
+    JsonNode found = admin.call("GET", rolePath(actingUser, role), null);
     String grantor = found.path("createdByUser").asText("");
     List<RoleMembership> members = new ArrayList<>();
-    Map<String, Grantee.Kind> lists =
+    Map<String, Grantee.Kind> granteeKindsByField =
         Map.of(
             "users", Grantee.Kind.USER, "groups", Grantee.Kind.GROUP, "roles", Grantee.Kind.ROLE);
     for (String list : List.of("users", "groups", "roles")) {
@@ -119,7 +121,7 @@ public final class PrivilegeStore {
         members.add(
             new RoleMembership(
                 role,
-                new Grantee(lists.get(list), member.path("name").asText()),
+                new Grantee(granteeKindsByField.get(list), member.path("name").asText()),
                 member.path("isAdmin").asBoolean(),
                 grantor));
       }
@@ -129,16 +131,20 @@ public final class PrivilegeStore {
 
   /** Grants or revokes roles. */
   public void changeRoles(
-      UserIdentity by, boolean revoke, Set<String> roles, List<Grantee> grantees, boolean option) {
+      UserIdentity actingUser,
+      boolean revoke,
+      Set<String> roles,
+      List<Grantee> grantees,
+      boolean withGrantOption) {
     GrantRevokeRoleRequest request = new GrantRevokeRoleRequest();
-    request.setGrantor(by.user());
-    request.setGrantorGroups(new HashSet<>(by.groups()));
+    request.setGrantor(actingUser.user());
+    request.setGrantorGroups(new HashSet<>(actingUser.groups()));
     request.setTargetRoles(new HashSet<>(roles));
     request.setUsers(names(grantees, Grantee.Kind.USER));
     request.setGroups(names(grantees, Grantee.Kind.GROUP));
     request.setRoles(names(grantees, Grantee.Kind.ROLE));
-    request.setGrantOption(option);
-    request.setClientIPAddress(by.clientAddress());
+    request.setGrantOption(withGrantOption);
+    request.setClientIPAddress(actingUser.clientAddress());
     admin.call(
         "PUT",
         ROLES_PATH + (revoke ? "/revoke/" : "/grant/") + PolicyAdminClient.encode(service),
@@ -156,28 +162,28 @@ public final class PrivilegeStore {
    * Grants or revokes privileges.
    *
    * @param accesses Ranger's access types
-   * @param option whether the grantees may grant the privileges to others
+   * @param withGrantOption whether the grantees may grant the privileges to others
    */
   public void changePrivileges(
-      UserIdentity by,
+      UserIdentity actingUser,
       boolean revoke,
       SecurableObject object,
       Set<String> accesses,
       List<Grantee> grantees,
-      boolean option) {
+      boolean withGrantOption) {
     GrantRevokeRequest request = new GrantRevokeRequest();
-    request.setGrantor(by.user());
-    request.setGrantorGroups(new HashSet<>(by.groups()));
+    request.setGrantor(actingUser.user());
+    request.setGrantorGroups(new HashSet<>(actingUser.groups()));
     request.setResource(resource(object));
     request.setAccessTypes(new HashSet<>(accesses));
     request.setUsers(names(grantees, Grantee.Kind.USER));
     request.setGroups(names(grantees, Grantee.Kind.GROUP));
     request.setRoles(names(grantees, Grantee.Kind.ROLE));
-    request.setDelegateAdmin(option);
+    request.setDelegateAdmin(withGrantOption);
     request.setEnableAudit(true);
     request.setReplaceExistingPermissions(false);
     request.setIsRecursive(object instanceof SecurableObject.UrlObject);
-    request.setClientIPAddress(by.clientAddress());
+    request.setClientIPAddress(actingUser.clientAddress());
     request.setClientType("nyala");
     admin.call(
         "POST",

@@ -75,17 +75,19 @@ public final class RangerAccessControl implements AccessControl {
     Optional<PolicyEngine> engine = policies.current();
     Function<AccessRequest, Verdict> decider = deciderFor(engine, context.identity());
     List<Verdict> verdicts = new ArrayList<>(requests.size());
-    Verdict denied = null;
+    Verdict firstDenial = null;
     for (AccessRequest request : requests) {
       Verdict verdict = decider.apply(request);
       verdicts.add(verdict);
-      if (denied == null && !verdict.allowed()) {
-        denied = verdict;
+      if (firstDenial == null && !verdict.allowed()) {
+        firstDenial = verdict;
       }
     }
     new DecisionAudit(audit, clock).record(context, verdicts);
-    if (denied != null) {
-      throw engine.isPresent() ? denial(context.identity(), denied.request()) : unavailable();
+    if (firstDenial != null) {
+      throw engine.isPresent()
+          ? denial(context.identity(), firstDenial.request())
+          : policiesUnavailableError();
     }
   }
 
@@ -120,7 +122,8 @@ public final class RangerAccessControl implements AccessControl {
   @Override
   public TablePolicy tablePolicy(
       AccessContext context, String database, String table, List<String> columns) {
-    PolicyEngine engine = policies.current().orElseThrow(RangerAccessControl::unavailable);
+    PolicyEngine engine =
+        policies.current().orElseThrow(RangerAccessControl::policiesUnavailableError);
     UserIdentity identity = context.identity();
     TableObject object = new TableObject(database, table);
     requireDecidable(engine, identity, object);
@@ -128,7 +131,7 @@ public final class RangerAccessControl implements AccessControl {
         engine.filterAndMasks(
             identity,
             new TableRead(object, List.copyOf(columns)),
-            reading -> evaluate(engine, identity, reading));
+            tableRead -> evaluate(engine, identity, tableRead));
     PolicySet policySet = engine.policySet();
     DecisionAudit record = new DecisionAudit(audit, clock);
     view.rowFilter()
@@ -154,8 +157,8 @@ public final class RangerAccessControl implements AccessControl {
     return editors;
   }
 
-  private static View evaluate(PolicyEngine engine, UserIdentity identity, TableRead reading) {
-    TableObject table = reading.table();
+  private static View evaluate(PolicyEngine engine, UserIdentity identity, TableRead tableRead) {
+    TableObject table = tableRead.table();
     RangerAccessResult filterResult =
         evaluate(identity, table, () -> engine.evaluateRowFilter(identity, table));
     Optional<String> filter =
@@ -163,18 +166,21 @@ public final class RangerAccessControl implements AccessControl {
             ? Optional.of(expandPolicyText(engine, identity, table, filterResult.getFilterExpr()))
             : Optional.empty();
     Map<String, String> masks = new HashMap<>();
-    SortedMap<Long, List<String>> maskedBy = new TreeMap<>();
-    for (String column : reading.columns()) {
+    SortedMap<Long, List<String>> maskedColumnsByPolicy = new TreeMap<>();
+    for (String column : tableRead.columns()) {
       ColumnObject columnObject = new ColumnObject(table.database(), table.table(), column);
       RangerAccessResult result =
           evaluate(identity, columnObject, () -> engine.evaluateMask(identity, columnObject));
       Optional<String> mask = MaskExpression.of(result, column);
       if (mask.isPresent()) {
         masks.put(column, expandPolicyText(engine, identity, columnObject, mask.get()));
-        maskedBy.computeIfAbsent(result.getPolicyId(), id -> new ArrayList<>()).add(column);
+        maskedColumnsByPolicy
+            .computeIfAbsent(result.getPolicyId(), id -> new ArrayList<>())
+            .add(column);
       }
     }
-    return new View(filter, filter.isPresent() ? filterResult.getPolicyId() : -1, masks, maskedBy);
+    return new View(
+        filter, filter.isPresent() ? filterResult.getPolicyId() : -1, masks, maskedColumnsByPolicy);
   }
 
   @Override
@@ -218,9 +224,9 @@ public final class RangerAccessControl implements AccessControl {
     }
     PolicyEngine engine = current.get();
     PolicySet policySet = engine.policySet();
-    String obstacle = whyUndecidable(engine, identity);
-    if (obstacle != null) {
-      return request -> Verdict.denied(request, policySet, obstacle);
+    String undecidableReason = whyUndecidable(engine, identity);
+    if (undecidableReason != null) {
+      return request -> Verdict.denied(request, policySet, undecidableReason);
     }
     Function<AccessRequest, Decision> decisions = engine.decisionsFor(identity);
     return request -> verdict(decisions, policySet, request);
@@ -292,9 +298,9 @@ public final class RangerAccessControl implements AccessControl {
   }
 
   private static String expandPolicyText(
-      PolicyEngine engine, UserIdentity identity, SecurableObject object, String written) {
+      PolicyEngine engine, UserIdentity identity, SecurableObject object, String policyText) {
     return engine
-        .expandMacros(identity, written)
+        .expandMacros(identity, policyText)
         .orElseThrow(
             () -> {
               log.error(
@@ -317,7 +323,7 @@ public final class RangerAccessControl implements AccessControl {
         identity.user(), HiveErrors.lacksPrivilege(privilege.toUpperCase(Locale.ROOT), path));
   }
 
-  private static NyalaException unavailable() {
+  private static NyalaException policiesUnavailableError() {
     return new NyalaException(
         ErrorCode.POLICY_UNAVAILABLE,
         "No access policies are loaded, so all access is denied. Retry when the policy"

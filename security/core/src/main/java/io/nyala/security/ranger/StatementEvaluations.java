@@ -37,8 +37,8 @@ final class StatementEvaluations implements AutoCloseable {
   private final String path;
   private final InstantSource clock;
   private final PolicyLookups lookups;
-  private final AtomicBoolean fetching = new AtomicBoolean();
-  private final ExecutorService thread =
+  private final AtomicBoolean isFetchScheduled = new AtomicBoolean();
+  private final ExecutorService executor =
       Executors.newSingleThreadExecutor(DaemonThreads.named("policy-trials"));
   private volatile @Nullable StatementCompiler compiler;
 
@@ -62,16 +62,16 @@ final class StatementEvaluations implements AutoCloseable {
   /** Signals that the policy admin has questions. Returns immediately. */
   void onQuestionsPending() {
     StatementCompiler statements = compiler;
-    if (statements == null || !fetching.compareAndSet(false, true)) {
+    if (statements == null || !isFetchScheduled.compareAndSet(false, true)) {
       return;
     }
     try {
-      thread.execute(
+      executor.execute(
           () -> {
-            fetching.set(false);
-            boolean more = true;
-            while (more) {
-              more = answerNext(statements);
+            isFetchScheduled.set(false);
+            boolean hasMore = true;
+            while (hasMore) {
+              hasMore = answerNext(statements);
             }
           });
     } catch (RejectedExecutionException e) {
@@ -108,7 +108,7 @@ final class StatementEvaluations implements AutoCloseable {
   }
 
   private Answer answer(PolicyInquiry policies, Question question, StatementCompiler statements) {
-    List<AuditRecord> decided = new ArrayList<>();
+    List<AuditRecord> auditRecords = new ArrayList<>();
     UserIdentity identity =
         new UserIdentity(
             question.user(), question.user(), question.groups(), question.clientAddress());
@@ -118,7 +118,7 @@ final class StatementEvaluations implements AutoCloseable {
     try {
       statement =
           statements.compile(
-              policies.accessControl(decided::add, lookups),
+              policies.accessControl(auditRecords::add, lookups),
               identity,
               question.database(),
               question.sql());
@@ -130,7 +130,7 @@ final class StatementEvaluations implements AutoCloseable {
       reason = "The statement cannot be compiled. See the coordinator's log";
     }
     Set<Decision> decisions = new LinkedHashSet<>();
-    decided.forEach(each -> decisions.add(decision(each)));
+    auditRecords.forEach(each -> decisions.add(decision(each)));
     return new Answer(allowed, reason, statement, List.copyOf(decisions));
   }
 
@@ -147,6 +147,6 @@ final class StatementEvaluations implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
   }
 }

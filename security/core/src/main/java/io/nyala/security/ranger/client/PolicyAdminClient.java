@@ -81,25 +81,25 @@ public final class PolicyAdminClient {
       }
       HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());
       if (response.statusCode() / 100 != 2) {
-        throw refused(response);
+        throw refusalError(response);
       }
       return PolicyJson.mapper().readTree(response.body());
     } catch (NyalaException e) {
       throw e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw unavailable(e);
+      throw unavailableError(e);
     } catch (Exception e) {
-      throw unavailable(e);
+      throw unavailableError(e);
     }
   }
 
-  private static NyalaException refused(HttpResponse<byte[]> response) {
+  private static NyalaException refusalError(HttpResponse<byte[]> response) {
     String message =
         "The policy admin answered with status " + response.statusCode() + "; see its log";
     try {
-      String told = PolicyJson.mapper().readTree(response.body()).path("msgDesc").asText();
-      message = told.isEmpty() ? message : told;
+      String serverMessage = PolicyJson.mapper().readTree(response.body()).path("msgDesc").asText();
+      message = serverMessage.isEmpty() ? message : serverMessage;
     } catch (IOException e) {
       // The response has no message, so the error reports only the status.
     }
@@ -108,7 +108,7 @@ public final class PolicyAdminClient {
         message);
   }
 
-  private static NyalaException unavailable(Exception cause) {
+  private static NyalaException unavailableError(Exception cause) {
     return new NyalaException(
         ErrorCode.POLICY_UNAVAILABLE,
         "The policy admin does not answer, so privileges and roles cannot be changed."

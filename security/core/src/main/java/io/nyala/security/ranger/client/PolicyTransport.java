@@ -29,18 +29,20 @@ public final class PolicyTransport {
    * Checks that an endpoint may work without TLS.
    *
    * @param host name or address that a server binds or a client connects to
-   * @param what describes the endpoint in the error message, with its configuration key
+   * @param endpointDescription describes the endpoint in the error message, with its configuration
+   *     key
    * @throws NyalaException INVALID_CONFIGURATION
    */
   public static void requireCleartextAllowed(
-      SiteConfiguration configuration, String host, String what) {
-    String where = configuration.get(SecurityKeys.POLICY_ADMIN_CLEARTEXT);
-    if (!where.equals("loopback") && !where.equals("any")) {
-      throw invalid("nyala.policy.admin.cleartext is '" + where + "'. Set it to loopback or any.");
-    }
-    if (where.equals("loopback") && !Loopback.isLoopbackHost(host)) {
+      SiteConfiguration configuration, String host, String endpointDescription) {
+    String cleartextScope = configuration.get(SecurityKeys.POLICY_ADMIN_CLEARTEXT);
+    if (!cleartextScope.equals("loopback") && !cleartextScope.equals("any")) {
       throw invalid(
-          what
+          "nyala.policy.admin.cleartext is '" + cleartextScope + "'. Set it to loopback or any.");
+    }
+    if (cleartextScope.equals("loopback") && !Loopback.isLoopbackHost(host)) {
+      throw invalid(
+          endpointDescription
               + " has no TLS on "
               + host
               + ", which is not a loopback address. Configure a certificate and https, or set"

@@ -82,9 +82,9 @@ public final class RestPolicySource implements PolicySource {
       throws IOException, InterruptedException {
     // Downloads only what is newer than the caller's versions. If the policies or the roles are not
     // in memory, version -1 requests both completely.
-    boolean complete = lastPolicies != null && lastRoles != null;
-    long policyVersion = complete ? knownPolicyVersion : -1;
-    long roleVersion = complete ? knownRoleVersion : -1;
+    boolean hasPoliciesAndRoles = lastPolicies != null && lastRoles != null;
+    long policyVersion = hasPoliciesAndRoles ? knownPolicyVersion : -1;
+    long roleVersion = hasPoliciesAndRoles ? knownRoleVersion : -1;
     byte[] roles =
         downloadIfChanged("/service/roles/secure/download/", "lastKnownRoleVersion", roleVersion);
     byte[] policies =
@@ -99,9 +99,9 @@ public final class RestPolicySource implements PolicySource {
       }
       throw new IOException("The policy admin sent no policies for the service " + service);
     }
-    boolean newTags = fetchTags(lastPolicies);
-    boolean newUsers = fetchUsers(lastPolicies);
-    if (roles == null && policies == null && !newTags && !newUsers) {
+    boolean tagsChanged = fetchTags(lastPolicies);
+    boolean usersChanged = fetchUsers(lastPolicies);
+    if (roles == null && policies == null && !tagsChanged && !usersChanged) {
       return Optional.empty();
     }
     if (roles != null) {
@@ -124,17 +124,18 @@ public final class RestPolicySource implements PolicySource {
    * Ranger Admin can have new tags without new policies. Returns whether new tags were downloaded.
    */
   private boolean fetchTags(ServicePolicies policies) throws IOException, InterruptedException {
-    boolean needed =
+    boolean hasTagPolicies =
         policies.getTagPolicies() != null
             && policies.getTagPolicies().getPolicies() != null
             && !policies.getTagPolicies().getPolicies().isEmpty();
-    if (!needed) {
+    if (!hasTagPolicies) {
       lastTags = null;
       return false;
     }
-    long known =
+    long knownVersion =
         lastTags == null || lastTags.getTagVersion() == null ? -1 : lastTags.getTagVersion();
-    byte[] tags = downloadIfChanged("/service/tags/secure/download/", "lastKnownVersion", known);
+    byte[] tags =
+        downloadIfChanged("/service/tags/secure/download/", "lastKnownVersion", knownVersion);
     if (tags != null) {
       lastTags = PolicyJson.mapper().readValue(tags, ServiceTags.class);
     }
@@ -150,12 +151,13 @@ public final class RestPolicySource implements PolicySource {
       lastUsers = null;
       return false;
     }
-    long known =
+    long knownVersion =
         lastUsers == null || lastUsers.getUserStoreVersion() == null
             ? -1
             : lastUsers.getUserStoreVersion();
     byte[] users =
-        downloadIfChanged("/service/xusers/secure/download/", "lastKnownUserStoreVersion", known);
+        downloadIfChanged(
+            "/service/xusers/secure/download/", "lastKnownUserStoreVersion", knownVersion);
     if (users != null) {
       lastUsers = PolicyJson.mapper().readValue(users, RangerUserStore.class);
     }

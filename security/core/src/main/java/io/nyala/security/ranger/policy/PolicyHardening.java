@@ -89,22 +89,22 @@ public final class PolicyHardening {
     if (!hideMacros(policy)) {
       causes.add("an unsupported macro ${{...}} in a row filter or mask");
     }
-    boolean unknownOnPolicy = !isEvaluable(policy.getConditions());
-    if (unknownOnPolicy) {
+    boolean hasUnsupportedPolicyCondition = !isEvaluable(policy.getConditions());
+    if (hasUnsupportedPolicyCondition) {
       policy.setConditions(keepEvaluable(policy.getConditions()));
     }
-    Predicate<RangerPolicyItem> undecidable =
-        item -> unknownOnPolicy || !isEvaluable(item.getConditions());
+    Predicate<RangerPolicyItem> isUndecidable =
+        item -> hasUnsupportedPolicyCondition || !isEvaluable(item.getConditions());
     extendOwnerRestrictionsToAll(policy);
-    if (unknownOnPolicy || PolicyJson.items(policy).anyMatch(undecidable)) {
+    if (hasUnsupportedPolicyCondition || PolicyJson.items(policy).anyMatch(isUndecidable)) {
       causes.add("an unsupported condition");
     }
-    policy.setPolicyItems(withoutUndecidableItems(policy.getPolicyItems(), undecidable));
-    policy.setDenyExceptions(withoutUndecidableItems(policy.getDenyExceptions(), undecidable));
-    policy.setDenyPolicyItems(withoutConditions(policy.getDenyPolicyItems(), undecidable));
-    policy.setAllowExceptions(withoutConditions(policy.getAllowExceptions(), undecidable));
-    policy.setRowFilterPolicyItems(hideRows(policy.getRowFilterPolicyItems(), undecidable));
-    policy.setDataMaskPolicyItems(hideValues(policy.getDataMaskPolicyItems(), undecidable));
+    policy.setPolicyItems(withoutUndecidableItems(policy.getPolicyItems(), isUndecidable));
+    policy.setDenyExceptions(withoutUndecidableItems(policy.getDenyExceptions(), isUndecidable));
+    policy.setDenyPolicyItems(withoutConditions(policy.getDenyPolicyItems(), isUndecidable));
+    policy.setAllowExceptions(withoutConditions(policy.getAllowExceptions(), isUndecidable));
+    policy.setRowFilterPolicyItems(hideRows(policy.getRowFilterPolicyItems(), isUndecidable));
+    policy.setDataMaskPolicyItems(hideValues(policy.getDataMaskPolicyItems(), isUndecidable));
     if (!causes.isEmpty()) {
       log.warn(
           "Policy {} ({}) cannot be evaluated because of {}. Its grants are ignored, and"
@@ -123,22 +123,22 @@ public final class PolicyHardening {
    * @return whether all texts can be evaluated without a script engine
    */
   private static boolean hideMacros(RangerPolicy policy) {
-    boolean known = true;
+    boolean allSupported = true;
     for (RangerRowFilterPolicyItem item : policy.getRowFilterPolicyItems()) {
       RangerPolicyItemRowFilterInfo filter = item.getRowFilterInfo();
       if (filter != null) {
-        known &= PolicyMacros.areSupported(filter.getFilterExpr());
+        allSupported &= PolicyMacros.areSupported(filter.getFilterExpr());
         filter.setFilterExpr(PolicyMacros.hideFromRanger(filter.getFilterExpr()));
       }
     }
     for (RangerDataMaskPolicyItem item : policy.getDataMaskPolicyItems()) {
       RangerPolicyItemDataMaskInfo mask = item.getDataMaskInfo();
       if (mask != null) {
-        known &= PolicyMacros.areSupported(mask.getValueExpr());
+        allSupported &= PolicyMacros.areSupported(mask.getValueExpr());
         mask.setValueExpr(PolicyMacros.hideFromRanger(mask.getValueExpr()));
       }
     }
-    return known;
+    return allSupported;
   }
 
   private static boolean hasMacro(Map<String, RangerPolicyResource> resources) {
@@ -229,22 +229,22 @@ public final class PolicyHardening {
 
   private List<RangerPolicyItemCondition> keepEvaluable(
       List<RangerPolicyItemCondition> conditions) {
-    List<RangerPolicyItemCondition> kept = new ArrayList<>(conditions);
-    kept.removeIf(condition -> !isEvaluable(condition));
-    return kept;
+    List<RangerPolicyItemCondition> remaining = new ArrayList<>(conditions);
+    remaining.removeIf(condition -> !isEvaluable(condition));
+    return remaining;
   }
 
   private static List<RangerPolicyItem> withoutUndecidableItems(
-      List<RangerPolicyItem> items, Predicate<RangerPolicyItem> undecidable) {
-    List<RangerPolicyItem> kept = new ArrayList<>(items);
-    kept.removeIf(undecidable);
-    return kept;
+      List<RangerPolicyItem> items, Predicate<RangerPolicyItem> isUndecidable) {
+    List<RangerPolicyItem> remaining = new ArrayList<>(items);
+    remaining.removeIf(isUndecidable);
+    return remaining;
   }
 
   private List<RangerPolicyItem> withoutConditions(
-      List<RangerPolicyItem> items, Predicate<RangerPolicyItem> undecidable) {
+      List<RangerPolicyItem> items, Predicate<RangerPolicyItem> isUndecidable) {
     for (RangerPolicyItem item : items) {
-      if (undecidable.test(item)) {
+      if (isUndecidable.test(item)) {
         item.setConditions(new ArrayList<>());
       }
     }
@@ -252,9 +252,9 @@ public final class PolicyHardening {
   }
 
   private static List<RangerRowFilterPolicyItem> hideRows(
-      List<RangerRowFilterPolicyItem> items, Predicate<RangerPolicyItem> undecidable) {
+      List<RangerRowFilterPolicyItem> items, Predicate<RangerPolicyItem> isUndecidable) {
     for (RangerRowFilterPolicyItem item : items) {
-      if (undecidable.test(item)) {
+      if (isUndecidable.test(item)) {
         item.setConditions(new ArrayList<>());
         item.setRowFilterInfo(new RangerPolicyItemRowFilterInfo("false"));
       }
@@ -263,9 +263,9 @@ public final class PolicyHardening {
   }
 
   private static List<RangerDataMaskPolicyItem> hideValues(
-      List<RangerDataMaskPolicyItem> items, Predicate<RangerPolicyItem> undecidable) {
+      List<RangerDataMaskPolicyItem> items, Predicate<RangerPolicyItem> isUndecidable) {
     for (RangerDataMaskPolicyItem item : items) {
-      if (undecidable.test(item)) {
+      if (isUndecidable.test(item)) {
         item.setConditions(new ArrayList<>());
         item.setDataMaskInfo(
             new RangerPolicyItemDataMaskInfo(RangerPolicy.MASK_TYPE_NULL, null, null));

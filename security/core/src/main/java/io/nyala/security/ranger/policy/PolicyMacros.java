@@ -135,7 +135,7 @@ public final class PolicyMacros {
   }
 
   /** Returns the text with the user's values; empty if a macro cannot be replaced. */
-  public static Optional<String> expand(String text, UserProperties reader) {
+  public static Optional<String> expand(String text, UserProperties user) {
     if (!containsMacro(text)) {
       return Optional.of(text);
     }
@@ -145,14 +145,16 @@ public final class PolicyMacros {
     List<MacroValue> values = new ArrayList<>();
     Matcher macros = MACRO.matcher(text);
     while (macros.find()) {
-      Optional<MacroValue> value = evaluateMacro(macros.group(1).strip(), reader);
+      Optional<MacroValue> value = evaluateMacro(macros.group(1).strip(), user);
       if (value.isEmpty()) {
         return Optional.empty();
       }
       values.add(value.get());
     }
-    String rest = macros.replaceAll(String.valueOf(PLACEHOLDER));
-    return containsMacro(rest) ? Optional.empty() : insertValues(values, rest);
+    String textWithPlaceholders = macros.replaceAll(String.valueOf(PLACEHOLDER));
+    return containsMacro(textWithPlaceholders)
+        ? Optional.empty()
+        : insertValues(values, textWithPlaceholders);
   }
 
   /** Inserts the values at the marked positions. */
@@ -172,14 +174,14 @@ public final class PolicyMacros {
           continue;
         }
         MacroValue value = values.get(next++);
-        Optional<String> shown =
+        Optional<String> formatted =
             literal
                 ? formatInsideLiteral(value)
                 : token.length() == 1 ? formatOutsideLiteral(value) : Optional.<String>empty();
-        if (shown.isEmpty()) {
+        if (formatted.isEmpty()) {
           return Optional.empty();
         }
-        expanded.append(shown.get());
+        expanded.append(formatted.get());
       }
     }
     return Optional.of(expanded.toString());
@@ -216,11 +218,10 @@ public final class PolicyMacros {
     return value.replace("\\", "\\\\").replace("'", "\\'").replace("\"", "\\\"");
   }
 
-  private static Optional<MacroValue> evaluateMacro(String macro, UserProperties reader) {
+  private static Optional<MacroValue> evaluateMacro(String macro, UserProperties user) {
     Matcher ofUser = ATTRIBUTE_OF_USER.matcher(macro);
     if (ofUser.matches()) {
-      return reader
-          .attributes()
+      return user.attributes()
           .apply(firstMatchedGroup(ofUser, 1, 2, 3))
           .map(each -> singleValue(each, false));
     }
@@ -228,7 +229,7 @@ public final class PolicyMacros {
     if (names.matches()) {
       boolean groups = "UG".equals(firstMatchedGroup(names, 1, 5));
       boolean quoted = firstMatchedGroup(names, 2, 6) != null;
-      return (groups ? Optional.of(reader.groups()) : reader.roles())
+      return (groups ? Optional.of(user.groups()) : user.roles())
           .map(found -> orDefault(found, firstMatchedGroup(names, 3, 4), quoted));
     }
     Matcher attribute = ATTRIBUTE_CALL.matcher(macro);
@@ -236,20 +237,20 @@ public final class PolicyMacros {
       String name = firstMatchedGroup(attribute, 4, 5);
       List<String> found =
           attribute.group(1) == null
-              ? reader.groupAttributes().apply(name)
-              : reader.attributes().apply(name).stream().toList();
-      String otherwise = firstMatchedGroup(attribute, 6, 7);
-      return found.isEmpty() && otherwise == null
+              ? user.groupAttributes().apply(name)
+              : user.attributes().apply(name).stream().toList();
+      String defaultValue = firstMatchedGroup(attribute, 6, 7);
+      return found.isEmpty() && defaultValue == null
           ? Optional.empty()
-          : Optional.of(orDefault(found, otherwise, firstMatchedGroup(attribute, 2, 3) != null));
+          : Optional.of(orDefault(found, defaultValue, firstMatchedGroup(attribute, 2, 3) != null));
     }
     return Optional.empty();
   }
 
   private static MacroValue orDefault(
-      List<String> found, @Nullable String otherwise, boolean quoted) {
-    return found.isEmpty() && otherwise != null
-        ? singleValue(otherwise, quoted)
+      List<String> found, @Nullable String defaultValue, boolean quoted) {
+    return found.isEmpty() && defaultValue != null
+        ? singleValue(defaultValue, quoted)
         : new MacroValue(found, quoted);
   }
 

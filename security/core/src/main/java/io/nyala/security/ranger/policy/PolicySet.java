@@ -92,10 +92,10 @@ public record PolicySet(
   }
 
   private static Optional<String> attribute(
-      @Nullable Map<String, Map<String, String>> attributes, String of, String name) {
-    return attributes == null || attributes.get(of) == null
+      @Nullable Map<String, Map<String, String>> attributes, String userOrGroup, String name) {
+    return attributes == null || attributes.get(userOrGroup) == null
         ? Optional.empty()
-        : Optional.ofNullable(attributes.get(of).get(name));
+        : Optional.ofNullable(attributes.get(userOrGroup).get(name));
   }
 
   /** Returns the last editor of each policy by policy id; empty if the editors are not reliable. */
@@ -145,11 +145,11 @@ public record PolicySet(
 
   /** Returns the version of the attributes of users; 0 if there are none. */
   private long attributeVersion() {
-    boolean any =
+    boolean hasAttributes =
         users != null
             && users.getUserStoreVersion() != null
             && (isNonEmpty(users.getUserAttrMapping()) || isNonEmpty(users.getGroupAttrMapping()));
-    return any ? users.getUserStoreVersion() : 0;
+    return hasAttributes ? users.getUserStoreVersion() : 0;
   }
 
   private static boolean isNonEmpty(@Nullable Map<String, ?> attributes) {

@@ -45,19 +45,19 @@ public final class SystemDatabasePolicies {
    * explicitly.
    */
   public static ServicePolicies of(ServicePolicies all) {
-    ServicePolicies some = new ServicePolicies();
-    some.setServiceName(all.getServiceName());
-    some.setServiceId(all.getServiceId());
-    some.setPolicyVersion(all.getPolicyVersion());
-    some.setPolicyUpdateTime(all.getPolicyUpdateTime());
-    some.setServiceDef(all.getServiceDef());
-    some.setPolicies(namingSystemDatabase(all.getPolicies()));
+    ServicePolicies selected = new ServicePolicies();
+    selected.setServiceName(all.getServiceName());
+    selected.setServiceId(all.getServiceId());
+    selected.setPolicyVersion(all.getPolicyVersion());
+    selected.setPolicyUpdateTime(all.getPolicyUpdateTime());
+    selected.setServiceDef(all.getServiceDef());
+    selected.setPolicies(selectSystemDatabasePolicies(all.getPolicies()));
     if (all.getSecurityZones() != null) {
       Map<String, SecurityZoneInfo> zones = new HashMap<>();
       all.getSecurityZones().forEach((name, zone) -> zones.put(name, of(zone)));
-      some.setSecurityZones(zones);
+      selected.setSecurityZones(zones);
     }
-    return some;
+    return selected;
   }
 
   /**
@@ -65,25 +65,25 @@ public final class SystemDatabasePolicies {
    * explicitly.
    */
   private static SecurityZoneInfo of(SecurityZoneInfo all) {
-    SecurityZoneInfo some = new SecurityZoneInfo();
-    some.setZoneName(all.getZoneName());
-    some.setResources(all.getResources());
-    some.setPolicies(namingSystemDatabase(all.getPolicies()));
-    some.setContainsAssociatedTagService(all.getContainsAssociatedTagService());
-    return some;
+    SecurityZoneInfo selected = new SecurityZoneInfo();
+    selected.setZoneName(all.getZoneName());
+    selected.setResources(all.getResources());
+    selected.setPolicies(selectSystemDatabasePolicies(all.getPolicies()));
+    selected.setContainsAssociatedTagService(all.getContainsAssociatedTagService());
+    return selected;
   }
 
   /**
    * Returns the policies that list the system database explicitly. A null list is treated as empty.
    */
-  private static List<RangerPolicy> namingSystemDatabase(List<RangerPolicy> all) {
-    List<RangerPolicy> some = new ArrayList<>();
+  private static List<RangerPolicy> selectSystemDatabasePolicies(List<RangerPolicy> all) {
+    List<RangerPolicy> selected = new ArrayList<>();
     for (RangerPolicy policy : all == null ? List.<RangerPolicy>of() : all) {
       if (isNamedBy(policy)) {
-        some.add(policy);
+        selected.add(policy);
       }
     }
-    return some;
+    return selected;
   }
 
   /** Returns whether a policy lists the system database explicitly, and not through a pattern. */

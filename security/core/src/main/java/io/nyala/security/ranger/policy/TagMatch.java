@@ -26,9 +26,9 @@ public final class TagMatch {
    *
    * @param names the names of the resource, keyed by kind, such as database or table
    */
-  public static Set<String> of(Map<String, String> names, ServiceTags known) {
+  public static Set<String> of(Map<String, String> names, ServiceTags storedTags) {
     return tags(
-        known,
+        storedTags,
         elements ->
             elements.entrySet().stream()
                 .allMatch(
@@ -41,9 +41,9 @@ public final class TagMatch {
    * Returns the tags of a resource, of the resources that contain it, and of everything in it.
    * Returns all tags if {@code names} is empty.
    */
-  public static Set<String> ofRelatedResources(Map<String, String> names, ServiceTags known) {
+  public static Set<String> ofRelatedResources(Map<String, String> names, ServiceTags storedTags) {
     return tags(
-        known,
+        storedTags,
         elements ->
             (names.isEmpty() || elements.keySet().stream().anyMatch(names::containsKey))
                 && names.entrySet().stream()
@@ -54,15 +54,15 @@ public final class TagMatch {
   }
 
   private static Set<String> tags(
-      ServiceTags known, Predicate<Map<String, RangerPolicyResource>> concerned) {
+      ServiceTags storedTags, Predicate<Map<String, RangerPolicyResource>> isRelevant) {
     Set<String> tags = new TreeSet<>();
-    if (known.getResourceToTagIds() == null) {
+    if (storedTags.getResourceToTagIds() == null) {
       return tags;
     }
-    for (RangerServiceResource resource : orEmpty(known.getServiceResources())) {
-      if (concerned.test(resource.getResourceElements())) {
-        for (Long id : orEmpty(known.getResourceToTagIds().get(resource.getId()))) {
-          RangerTag tag = known.getTags().get(id);
+    for (RangerServiceResource resource : orEmpty(storedTags.getServiceResources())) {
+      if (isRelevant.test(resource.getResourceElements())) {
+        for (Long id : orEmpty(storedTags.getResourceToTagIds().get(resource.getId()))) {
+          RangerTag tag = storedTags.getTags().get(id);
           if (tag != null) {
             tags.add(tag.getType());
           }
@@ -81,12 +81,13 @@ public final class TagMatch {
     return PolicyJson.resources(policy).stream()
         .map(resources -> resources.get("tag"))
         .anyMatch(
-            named ->
-                named != null
+            tagResource ->
+                tagResource != null
                     && tags.stream()
                         .anyMatch(
                             tag ->
-                                covers(named, tag) != Boolean.TRUE.equals(named.getIsExcludes())));
+                                covers(tagResource, tag)
+                                    != Boolean.TRUE.equals(tagResource.getIsExcludes())));
   }
 
   private static boolean covers(RangerPolicyResource patterns, String name) {

@@ -25,32 +25,33 @@ public final class TagServiceDefinition {
   public static RangerServiceDef forComponents(List<RangerServiceDef> components) {
     RangerServiceDef tag = PolicyJson.embeddedServiceDef(NAME);
     List<RangerAccessTypeDef> accesses = new ArrayList<>();
-    List<RangerAccessTypeDef> masked = new ArrayList<>();
+    List<RangerAccessTypeDef> maskAccessTypes = new ArrayList<>();
     List<RangerDataMaskTypeDef> masks = new ArrayList<>();
     for (RangerServiceDef component : components) {
       accesses.addAll(accesses(component, component.getAccessTypes()));
       if (component.getDataMaskDef() != null) {
-        masked.addAll(accesses(component, component.getDataMaskDef().getAccessTypes()));
+        maskAccessTypes.addAll(accesses(component, component.getDataMaskDef().getAccessTypes()));
         for (RangerDataMaskTypeDef mask : component.getDataMaskDef().getMaskTypes()) {
-          RangerDataMaskTypeDef own = new RangerDataMaskTypeDef(mask);
-          own.setItemId(itemId(component, mask.getItemId()));
-          own.setName(component.getName() + ":" + mask.getName());
-          masks.add(own);
+          RangerDataMaskTypeDef prefixed = new RangerDataMaskTypeDef(mask);
+          prefixed.setItemId(itemId(component, mask.getItemId()));
+          prefixed.setName(component.getName() + ":" + mask.getName());
+          masks.add(prefixed);
         }
       }
     }
     tag.setAccessTypes(accesses);
-    tag.setDataMaskDef(new RangerDataMaskDef(masks, masked, new ArrayList<>(tag.getResources())));
+    tag.setDataMaskDef(
+        new RangerDataMaskDef(masks, maskAccessTypes, new ArrayList<>(tag.getResources())));
     return tag;
   }
 
   private static List<RangerAccessTypeDef> accesses(
       RangerServiceDef component, List<RangerAccessTypeDef> types) {
-    List<RangerAccessTypeDef> own = new ArrayList<>();
+    List<RangerAccessTypeDef> prefixed = new ArrayList<>();
     for (RangerAccessTypeDef type : types) {
       List<String> implied = new ArrayList<>();
       type.getImpliedGrants().forEach(name -> implied.add(component.getName() + ":" + name));
-      own.add(
+      prefixed.add(
           new RangerAccessTypeDef(
               itemId(component, type.getItemId()),
               component.getName() + ":" + type.getName(),
@@ -58,7 +59,7 @@ public final class TagServiceDefinition {
               type.getRbKeyLabel(),
               implied));
     }
-    return own;
+    return prefixed;
   }
 
   /**
