@@ -38,8 +38,8 @@ import java.util.List;
  * <p>Callers first call {@link #parse}. For queries, INSERT, CREATE TABLE AS and EXPLAIN of these
  * statements they then call {@link #analyze}, for CREATE VIEW {@link #analyzeView}. The server
  * handles all other kinds of statements itself. All methods throw {@link
- * io.nyala.spi.error.NyalaException} with Hive's wording, without the prefix that HiveServer2 puts
- * before it.
+ * io.nyala.spi.error.NyalaException} with Hive's wording, but without the prefix that HiveServer2
+ * adds to error messages.
  */
 public final class Planner {
   private final StatementParser parser;
@@ -80,9 +80,9 @@ public final class Planner {
   }
 
   /**
-   * Returns the form in which the user may see an error that occurred while a statement ran. An
-   * error in an expression of a view or a policy could reveal rows and texts that the user may not
-   * see; the returned error leaves these details out.
+   * Redacts an error that occurred while a statement ran. An error in an expression of a view or a
+   * policy could reveal rows and SQL text that the user is not permitted to see. The returned error
+   * omits these details.
    */
   public NyalaException redactedError(NyalaException failure, PlannerContext context) {
     return failure.origin().isEmpty()
@@ -91,9 +91,9 @@ public final class Planner {
   }
 
   /**
-   * Returns the text of a statement with each table or view that a policy filters or masks replaced
-   * by a query that shows what the policy does. The result is for administrators only: other users
-   * must not see the text of policies.
+   * Rewrites the text of a statement to show the effect of policies. Each table or view with a row
+   * filter or mask is replaced by a subquery that applies the filter and the masks. The result is
+   * for administrators only: other users must not see the text of policies.
    *
    * @param text the text from which {@code statement} was parsed; it is returned unchanged if no
    *     policy hides anything or if the statement reads nothing
@@ -136,8 +136,8 @@ public final class Planner {
   /**
    * Returns the distributed plan of an analysed INSERT or CREATE TABLE AS.
    *
-   * @param write the target and its staging directory; its columns are those that {@code analysis}
-   *     names
+   * @param write the target and its staging directory; its columns are the target columns of {@code
+   *     analysis}
    */
   public PlannedQuery planWrite(
       Analysis analysis, WriteSpec write, PlannerContext context, OptimizerSettings settings) {
@@ -171,7 +171,8 @@ public final class Planner {
   }
 
   /**
-   * Analyses CREATE MATERIALIZED VIEW. Returns the rows to compute and the definition to store.
+   * Analyses CREATE MATERIALIZED VIEW. Returns the query that computes the view's rows, and the
+   * definition to store.
    *
    * @throws io.nyala.spi.error.NyalaException ACCESS_DENIED also if a row filter or a mask applies
    *     to the user on anything that the view reads
@@ -184,7 +185,8 @@ public final class Planner {
   }
 
   /**
-   * Analyses a rebuild of a materialized view: the returned rows replace those that the view holds.
+   * Analyses a rebuild of a materialized view: the rows of the returned query replace the view's
+   * stored rows.
    *
    * @throws io.nyala.spi.error.NyalaException as {@link #analyzeMaterializedView}
    */

@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * Collects the accesses of one statement and checks them. A statement is analysed twice. The first
  * pass finds out which columns each table reference needs. {@link #require()} then checks the
  * privileges on them, and the second pass builds scans of only these columns. Both passes identify
- * a reference by the same key, which depends only on its place in the statement.
+ * a reference by the same key, which depends only on its position in the statement.
  */
 public final class AccessTracker {
   private final PlannerContext context;
@@ -87,8 +87,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user may know that the table exists. This check comes before the catalog is
-   * asked, so that the answer for a forbidden name does not depend on whether the table exists.
+   * Checks that the user may know that the table exists. This check precedes the catalog lookup, so
+   * that the error for a forbidden name does not depend on whether the table exists.
    */
   public void requireVisible(TableName name, ReadRights rights) {
     if (rights != ReadRights.USER) {
@@ -121,8 +121,8 @@ public final class AccessTracker {
   /**
    * Checks that the user may call a function, before the function is looked up.
    *
-   * @param qualified whether the text names the function's database. If it does not and the user
-   *     may not know of the function, the name is treated as unknown instead of forbidden
+   * @param qualified whether the call includes the function's database. An unqualified function
+   *     that is invisible to the user is treated as unknown instead of forbidden
    * @return whether the caller may look up the function
    */
   public boolean requireFunction(String database, String function, boolean qualified) {
@@ -139,9 +139,9 @@ public final class AccessTracker {
     return true;
   }
 
-  /** Returns whether an error message may name a column of a table to the user. */
+  /** Returns whether an error message may reveal the name of a column to the user. */
   public boolean isVisible(TableUse use, String column) {
-    return use.rights() == ReadRights.POLICY // such an error message goes to the log only
+    return use.rights() == ReadRights.POLICY // errors in policy texts go to the log only
         || context
             .accessControl()
             .isVisible(
@@ -149,7 +149,7 @@ public final class AccessTracker {
                 new ColumnObject(use.table().database(), use.table().table(), column));
   }
 
-  /** Returns those of the given tables that an error message may name to the user. */
+  /** Returns those of the given tables whose names an error message may reveal to the user. */
   public List<String> visibleTables(String database, List<String> tables) {
     List<TableObject> objects =
         tables.stream().map(table -> new TableObject(database, table)).toList();
@@ -168,14 +168,17 @@ public final class AccessTracker {
   }
 
   /**
-   * Returns whether this is the second pass, in which scans read only the columns that the text
-   * names. In the first pass they read all columns.
+   * Returns whether this is the second pass, in which scans read only the columns that the SQL text
+   * refers to. In the first pass they read all columns.
    */
   public boolean isSecondPass() {
     return !firstPass.isEmpty();
   }
 
-  /** Returns what the first pass found out about a reference; empty during the first pass. */
+  /**
+   * Returns the column usage that the first pass recorded for a table reference; empty during the
+   * first pass.
+   */
   public Optional<TableUse> known(String key) {
     return Optional.ofNullable(firstPass.get(key));
   }
@@ -209,7 +212,7 @@ public final class AccessTracker {
    * Checks that no row filter and no mask of the table applies to the user, for an action that has
    * no privilege of its own but reveals something about all rows.
    *
-   * @param action the action as the error message names it, such as {@code read the names of files
+   * @param action describes the action in the error message, such as {@code read the names of files
    *     of [db.t]}
    */
   public void requireUnrestricted(TableSnapshot table, String action) {
@@ -221,11 +224,11 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user may read everything of a table, both under the current names of its
-   * columns and under those of an old state. Policies name columns, so they cannot protect a column
-   * that had another name or that was dropped.
+   * Checks that the user may read all rows and columns of a table, under both the current column
+   * names and those of an old version. Policies refer to columns by name, so they cannot protect a
+   * column that was renamed or dropped since.
    *
-   * @param what the old state as the error message names it
+   * @param what describes the old version in the error message
    */
   public void requireWhole(TableSnapshot current, TableSnapshot old, String what) {
     TableName name = current.name();
@@ -378,8 +381,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks the privileges on every column that the text has named so far, even if it does not
-   * affect the result. Called before an error message that could mention these columns.
+   * Checks the privileges on every column that the SQL text has referred to so far, even if it does
+   * not affect the result. Called before an error message that could mention these columns.
    */
   public void requireReferenced() {
     uses.values().forEach(use -> use.used().addAll(use.referenced()));
@@ -455,8 +458,9 @@ public final class AccessTracker {
   }
 
   /**
-   * Returns the columns about whose values a reference reveals something. Virtual columns reveal
-   * something about all columns.
+   * Returns the columns on which a table reference requires SELECT. These are the used columns, or
+   * all columns if a virtual column is used, because a virtual column can reveal the values of any
+   * column.
    */
   private Collection<String> requiredColumns(TableUse use) {
     List<String> stored = policyColumns.getOrDefault(use.table(), List.of());

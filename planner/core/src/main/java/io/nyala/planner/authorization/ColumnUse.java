@@ -1,8 +1,8 @@
 package io.nyala.planner.authorization;
 
 /**
- * A table column on which an expression depends. The column counts as used only once the expression
- * affects the result.
+ * A table column on which an expression depends. Call {@link #markUsed} when the expression affects
+ * the result; the user then needs SELECT on the column.
  */
 public record ColumnUse(TableUse table, String column) {
   public void markUsed() {

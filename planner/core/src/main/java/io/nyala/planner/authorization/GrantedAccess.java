@@ -19,8 +19,8 @@ import java.util.Set;
 /**
  * The privileges that a statement was granted and the row filters and masks that applied. They are
  * checked again while the result waits for the client. While the policies stay the same, a check
- * costs two comparisons. Because policies can be limited in time, the privileges are also checked
- * again after a fixed interval. Thread-safe.
+ * only compares the policy version, the groups and the time. Because policies can be limited in
+ * time, the privileges are also checked again after a fixed interval. Thread-safe.
  */
 public final class GrantedAccess {
   private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
@@ -92,8 +92,8 @@ public final class GrantedAccess {
 
   /**
    * Returns whether the user sees a table differently from how it is stored, or may not read some
-   * of its columns. All columns count, not only those that the statement reads. This check is not
-   * audited.
+   * of its columns. All columns are considered, not only those that the statement reads. This check
+   * is not audited.
    */
   public boolean restricts(TableName table) {
     return policies.stream()

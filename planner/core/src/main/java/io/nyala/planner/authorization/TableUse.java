@@ -27,8 +27,8 @@ public final class TableUse {
   }
 
   /**
-   * Creates a reference for what the texts of a policy read of the table that they protect. No
-   * privileges are checked for it.
+   * Creates the reference through which a row filter or mask reads the columns of the table that it
+   * protects. No privileges are checked for it.
    */
   public static TableUse ofPolicy(TableName table) {
     return new TableUse(table, false, ReadRights.POLICY);
@@ -38,7 +38,7 @@ public final class TableUse {
     return table;
   }
 
-  /** Returns whether the reference names a view. */
+  /** Returns whether the reference is to a view. */
   public boolean isView() {
     return view;
   }
@@ -47,7 +47,7 @@ public final class TableUse {
     return rights;
   }
 
-  /** Returns the columns that the text names anywhere. The scan produces these columns. */
+  /** Returns the columns that the SQL text refers to anywhere. The scan produces these columns. */
   public Set<String> referenced() {
     return referenced;
   }

@@ -38,7 +38,7 @@ public final class RewritingWindow {
 
   /**
    * Parses a number with one of Hive's time units; a number without unit is in minutes. Returns
-   * empty for other texts.
+   * empty for any other string.
    */
   public static Optional<Duration> parse(String text) {
     Matcher time = TIME_PATTERN.matcher(text.strip().toLowerCase(Locale.ROOT));

@@ -32,16 +32,16 @@ public interface UserFunctionCatalog {
 
   /**
    * Returns the kind of function that its class implements. The first call for a function in a
-   * statement asks a worker process.
+   * statement sends a request to the UDF worker process.
    */
   UserFunctionKind kind(UserFunction function);
 
   /**
-   * Returns the signature that the function's class declares for a call. The first such call in a
-   * statement asks a worker process.
+   * Returns the signature that the function's class declares for a call. The first lookup of a
+   * signature in a statement sends a request to the UDF worker process.
    *
-   * @param kind tells for an aggregate function whether it is called with DISTINCT; irrelevant for
-   *     other functions
+   * @param kind for an aggregate function, specifies whether it is called with DISTINCT; irrelevant
+   *     for other functions
    * @param arguments literals, and column references, of which only the type matters
    */
   Signature describe(UserFunction function, UserFunctionKind kind, List<Expression> arguments);

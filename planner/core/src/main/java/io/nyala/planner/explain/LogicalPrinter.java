@@ -29,7 +29,7 @@ import org.apache.calcite.rex.RexShuttle;
 
 /**
  * Prints the optimised relational tree: one line per node, with the estimated number of rows. A
- * protected scan is a single line.
+ * {@link SecureScan} is printed as a single line, which hides the text of its row filter and masks.
  */
 public final class LogicalPrinter {
   private final Estimator estimator;
@@ -185,7 +185,7 @@ public final class LogicalPrinter {
    * Prints an expression. Window functions are printed first and then inserted like column names.
    */
   private static String printExpression(RelNode rel, RexNode rex, RelNode input) {
-    // the row can be wide and have many expressions, so the names are not copied
+    // The field names are passed without a copy, because a wide row has many expressions to print.
     if (!RexOver.containsOver(rex)) {
       return ExpressionPrinter.print(
           new RexTranslator(rel.getCluster().getRexBuilder()).translate(rex),

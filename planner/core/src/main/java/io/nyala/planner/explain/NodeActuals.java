@@ -36,10 +36,7 @@ public record NodeActuals(Map<Figure, Long> figures) {
     SPILLED("spilled", "spilledBytes", Unit.BYTES),
     /** Splits that were skipped because of runtime filters from joins. */
     SPLITS_PRUNED("splits pruned by joins", "splitsPruned", Unit.COUNT),
-    /**
-     * Splits that an executor took over from another one that would have read them too late (work
-     * stealing).
-     */
+    /** Splits that an executor took over from a slower executor (work stealing). */
     SPLITS_TAKEN_OVER("splits taken over", "splitsTakenOver", Unit.COUNT),
     /**
      * Rows with frequent keys (data skew) that were joined on other executors than the one to which

@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The texts with which EXPLAIN describes single nodes and fragments. Fragments that serve only a
- * policy have no number, because they are not shown.
+ * Builds the lines with which EXPLAIN describes single nodes and fragments. Fragments that only
+ * evaluate a row filter or mask are not shown and get no number.
  */
 final class NodeDescription {
   private final PlannedQuery query;
@@ -54,7 +54,10 @@ final class NodeDescription {
         : kind + "(" + String.join(", ", namesAt(names, routing.columns())) + ")";
   }
 
-  /** Describes a protected scan. Nothing else about it is printed. */
+  /**
+   * Describes a scan that a policy protects. EXPLAIN prints this line instead of the operators that
+   * implement the scan and the policy.
+   */
   static String describeProtectedScan(ProtectedScanDescription scan) {
     return "SecureScan "
         + scan.table()

@@ -28,8 +28,8 @@ public final class FragmentBuilder {
   private int protectedScanDepth;
 
   /**
-   * Describes a policy-protected scan by the top node that the policy has added. EXPLAIN prints
-   * this description instead of the nodes below.
+   * The description of a scan that a row filter or mask protects. It is attached to the top node of
+   * the scan's subplan, and EXPLAIN prints it instead of that subplan.
    */
   public record ProtectedScanDescription(
       String table, boolean rowFilter, List<String> maskedColumns) {
@@ -54,7 +54,7 @@ public final class FragmentBuilder {
 
   /**
    * Marks the beginning of a protected scan. All fragments that are finished before {@link
-   * #endProtectedScan} serve only a policy.
+   * #endProtectedScan} belong to the scan's policy and are hidden from EXPLAIN.
    */
   public void beginProtectedScan() {
     protectedScanDepth++;
@@ -140,7 +140,7 @@ public final class FragmentBuilder {
   }
 
   /**
-   * A result that several places of the plan read.
+   * An intermediate result that has several consumers in the plan.
    *
    * @param fragment the fragment that computes the rows
    * @param rel the top node of this fragment

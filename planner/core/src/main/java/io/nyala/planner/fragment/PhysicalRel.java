@@ -23,15 +23,15 @@ public record PhysicalRel(
     return placement instanceof Placement.Single;
   }
 
-  /** Returns another node over the same rows, which stay in the same tasks. */
+  /** Returns a copy with another top node and estimate. The placement stays the same. */
   public PhysicalRel with(PlanNode newNode, RelEstimate newEstimate) {
     return new PhysicalRel(newNode, placement, newEstimate);
   }
 
   /**
    * Returns the same rows in a placement that puts rows with equal values in the columns into the
-   * same task. The result is empty if this takes an exchange. No exchange is needed if the rows are
-   * already placed like that or if the scans below can be read by bucket.
+   * same task. The result is empty if that placement would require an exchange. No exchange is
+   * needed if the rows are already placed like that or if the scans below can be read by bucket.
    */
   public Optional<PhysicalRel> colocatedWithoutExchange(List<Integer> columns) {
     if (placement.colocates(columns)) {

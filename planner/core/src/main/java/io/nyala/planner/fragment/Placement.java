@@ -78,7 +78,8 @@ public sealed interface Placement {
    * Rows are in the tasks that read their splits. If the table is bucketed, the planner can change
    * this placement to {@link Bucketed}.
    *
-   * @param keys the keys of the buckets; empty if the files do not prove that they are bucketed
+   * @param keys the keys of the buckets; empty unless the table's files are known to follow the
+   *     bucket layout
    */
   record Source(List<List<Integer>> keys, int buckets) implements Placement {
     public Source {

@@ -9,9 +9,9 @@ import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Creates aggregate nodes. Calcite's builder would first ask its metadata whether an aggregate is
- * needed. That costs more than planning a small query, and the metadata rejects comparisons with
- * NULL.
+ * Creates aggregate nodes. Calcite's {@code RelBuilder} is not used, because it queries Calcite's
+ * metadata to check whether the aggregate is redundant. That costs more than planning a small
+ * query, and the metadata rejects comparisons with NULL.
  */
 public final class AggregateBuilder {
   private AggregateBuilder() {}

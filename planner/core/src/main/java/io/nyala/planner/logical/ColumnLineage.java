@@ -22,7 +22,7 @@ import org.apache.calcite.rex.RexVisitorImpl;
 
 /**
  * Determines the stored columns from which the values of a tree's columns come. Conditions, sort
- * keys and join keys do not count. If the origin is unknown, a column is assumed to come from
+ * keys and join keys are not origins. If the origin is unknown, a column is assumed to come from
  * everything below it, so the result never lacks an origin.
  */
 public final class ColumnLineage {
@@ -75,8 +75,9 @@ public final class ColumnLineage {
   }
 
   /**
-   * Returns the origins of a stored scan's columns. A virtual column counts as coming from every
-   * column, because for example file names contain values.
+   * Returns the origins of a stored scan's columns. A virtual column is treated as derived from
+   * every column, because it can reveal their values. For example, a file path contains partition
+   * values.
    */
   private static List<Set<Origin>> scan(StoredScan scan) {
     TableName table = scan.table().name();

@@ -11,7 +11,7 @@ public final class HiveOperators {
   /**
    * {@code IN(value, literal, literal, …)}: SQL's three-valued IN, all operands of one type, every
    * operand after the first a literal. It is a flat call, because Calcite takes seconds for an OR
-   * or a Sarg of 100,000 comparisons.
+   * or a search argument (Sarg) of 100,000 comparisons.
    */
   public static final SqlFunction IN =
       new SqlFunction(

@@ -8,7 +8,7 @@ import org.apache.calcite.sql.type.SqlTypeFactoryImpl;
 import org.apache.calcite.sql.type.SqlTypeMappingRule;
 import org.jspecify.annotations.Nullable;
 
-/** Creates Calcite types under {@link HiveTypeSystem}. Texts use UTF-8. */
+/** Creates Calcite types under {@link HiveTypeSystem}. Character types use UTF-8. */
 public final class HiveTypeFactory extends SqlTypeFactoryImpl {
   public HiveTypeFactory() {
     super(HiveTypeSystem.INSTANCE);

@@ -129,8 +129,8 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
   }
 
   /**
-   * Limits the precision by reducing the scale before the whole digits. As in Hive, at least six
-   * digits of scale remain.
+   * Limits the precision to the maximum. Gives up digits of the scale first, to keep as many
+   * integer digits as possible. As in Hive, at least six digits of scale remain.
    */
   private static RelDataType adjustPrecisionAndScale(
       RelDataTypeFactory factory, int precision, int scale, RelDataType left, RelDataType right) {

@@ -13,8 +13,8 @@ import org.apache.calcite.util.Optionality;
 /**
  * An aggregate function of the registry with its chosen overload. COUNT, SUM, MIN and MAX are not
  * represented by this class but by Calcite's own operators, because Calcite's rules and its
- * decorrelation know them. Through {@link HiveTypeSystem} their types agree with those of the
- * registry.
+ * decorrelation recognize only those operators. Through {@link HiveTypeSystem} their types agree
+ * with those of the registry.
  */
 public final class NyalaAggregate extends SqlAggFunction {
   private final ResolvedFunction function;
@@ -41,7 +41,7 @@ public final class NyalaAggregate extends SqlAggFunction {
 
   /**
    * Returns the operator for an aggregate function: Calcite's own one for the functions that
-   * Calcite's rules know, else a new {@code NyalaAggregate}.
+   * Calcite's rules recognize, else a new {@code NyalaAggregate}.
    *
    * @param origin the view or policy whose text contains the call, as for {@link NyalaFunction}
    */

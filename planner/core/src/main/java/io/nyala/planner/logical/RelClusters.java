@@ -9,7 +9,10 @@ import org.apache.calcite.rel.metadata.JaninoRelMetadataProvider;
 import org.apache.calcite.rel.metadata.RelMetadataQueryBase;
 import org.apache.calcite.tools.RelBuilder;
 
-/** Creates Calcite's clusters and builders. No other class configures them. */
+/**
+ * Creates Calcite's clusters (the environment that the nodes of one statement share) and builders.
+ * No other class configures them.
+ */
 public final class RelClusters {
   /**
    * Configures Calcite's builder to create exactly the requested nodes, without simplification,
@@ -26,8 +29,8 @@ public final class RelClusters {
           .withBloat(-1);
 
   /**
-   * The shared expression builder. It has no state, and neither has its type factory. Creating them
-   * for each statement would cost more than their use.
+   * The shared expression builder. The builder and its type factory are stateless, and creating
+   * them for each statement would take longer than using them.
    */
   private static final HiveRexBuilder REX_BUILDER = new HiveRexBuilder(new HiveTypeFactory());
 

@@ -12,8 +12,8 @@ import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
- * Groups rows: the rows of each group follow each other. An additional BOOLEAN field at the end is
- * true in the last row of each group.
+ * Groups rows: the rows of each group are adjacent in the output. An additional BOOLEAN field at
+ * the end is true in the last row of each group.
  */
 public final class RowsByGroup extends SingleRel {
   private final List<Integer> keys;

@@ -29,7 +29,7 @@ import org.apache.calcite.rex.RexNode;
  * contains the view's query, which has protected scans of its own.
  *
  * <p>The row type is that of the inner tree. This node also represents a table that a subquery of a
- * policy reads; its decision is then a {@code policyScan}.
+ * policy reads; its access decision then has the flag {@code policyScan}.
  */
 public final class SecureScan extends AbstractRelNode {
   private final RelNode inner;
@@ -109,8 +109,9 @@ public final class SecureScan extends AbstractRelNode {
   }
 
   /**
-   * Returns the user's conditions that were pushed into the scan: leakproof conjuncts over unmasked
-   * output fields. Readers use them to skip partitions, buckets, stripes and rows. They are
+   * Returns the user's conditions that were pushed into the scan: conjuncts over unmasked output
+   * fields that are leakproof, which means that they cannot reveal a hidden row through an error or
+   * a side effect. Readers use them to skip partitions, buckets, stripes and rows. They are
    * evaluated again above this node, so they never change the result.
    */
   public List<RexNode> pushed() {

@@ -6,7 +6,8 @@ import org.apache.calcite.sql.fun.SqlSingleValueAggFunction;
 
 /**
  * The check of a scalar subquery: returns the value of its only row, NULL if there is no row, and
- * fails if there are several. It is Calcite's SINGLE_VALUE, which Calcite's decorrelation knows.
+ * fails if there are several. It extends Calcite's SINGLE_VALUE, so that Calcite's decorrelation
+ * recognizes it.
  */
 public final class SingleValue extends SqlSingleValueAggFunction {
   private final String origin;

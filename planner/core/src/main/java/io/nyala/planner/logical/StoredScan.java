@@ -14,8 +14,8 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 
 /**
- * A leaf that produces columns of one pinned table as they are stored. It occurs only at the bottom
- * of a {@link SecureScan}'s inner tree.
+ * A leaf that produces columns of one table snapshot as they are stored. It occurs only at the
+ * bottom of a {@link SecureScan}'s inner tree.
  */
 public final class StoredScan extends AbstractRelNode {
   private final TableSnapshot table;

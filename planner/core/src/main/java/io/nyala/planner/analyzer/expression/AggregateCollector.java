@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the aggregate calls of one query block. The block's expressions are first analysed over
- * the input row, before grouping. There, a reference to a position behind the last field stands for
- * each aggregate call; {@code GroupedScope} later replaces these references by the results of the
- * calls.
+ * the input row, before grouping. At that stage, each aggregate call is represented by a
+ * placeholder: a field reference whose position is past the last input field. {@code GroupedScope}
+ * later replaces the placeholders by references to the results of the calls.
  */
 public final class AggregateCollector {
   /**
-   * Offset between the references that stand for aggregate calls and those that stand for GROUPING.
+   * Added to the position of a GROUPING placeholder, so that it cannot collide with the placeholder
+   * of an aggregate call.
    */
   private static final int GROUPING_OFFSET = 1 << 20;
 
@@ -34,7 +35,8 @@ public final class AggregateCollector {
   /**
    * @param hasKeys whether the block has grouping keys; without keys, an empty input still forms
    *     one group
-   * @param hasGroupingSets whether the block groups by several sets, so that GROUPING has a meaning
+   * @param hasGroupingSets whether the block groups by several sets, as with GROUPING SETS, ROLLUP
+   *     and CUBE
    */
   public AggregateCollector(RelNode input, boolean hasKeys, boolean hasGroupingSets) {
     this.input = input;
@@ -63,8 +65,8 @@ public final class AggregateCollector {
   }
 
   /**
-   * Returns the keys of the GROUPING call that a reference stands for, or null if it stands for
-   * something else.
+   * Returns the keys of the GROUPING call that a placeholder represents; null if the reference is
+   * not a GROUPING placeholder.
    */
   public @Nullable List<RexNode> grouping(RexInputRef reference) {
     int index = reference.getIndex() - firstCallPosition() - GROUPING_OFFSET;
@@ -97,7 +99,7 @@ public final class AggregateCollector {
         RelTypes.nullable(input.getCluster().getTypeFactory(), call.function().returnType()));
   }
 
-  /** Returns the position that stands for the first aggregate call. */
+  /** Returns the position of the placeholder of the first aggregate call. */
   public int firstCallPosition() {
     return input.getRowType().getFieldCount();
   }

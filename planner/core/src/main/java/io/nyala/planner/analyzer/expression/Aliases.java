@@ -13,7 +13,7 @@ public final class Aliases {
   /** For clauses that cannot refer to aliases. */
   public static final Aliases NONE = new Aliases(Map.of(), Order.NEVER);
 
-  /** Says whether an alias or a column of FROM takes precedence. */
+  /** Defines whether an alias or a column of FROM takes precedence. */
   public enum Order {
     /** Aliases are not visible: WHERE, ON and the SELECT list itself. */
     NEVER,
@@ -23,7 +23,7 @@ public final class Aliases {
     LAST
   }
 
-  /** The expression that an alias names, and the table columns on which it depends. */
+  /** The expression to which an alias refers, and the table columns on which it depends. */
   public record Named(RexNode node, Set<ColumnUse> uses) {}
 
   private final Map<String, Named> expressionsByAlias;

@@ -66,7 +66,8 @@ public final class CallBuilder {
   }
 
   /**
-   * Returns the view or policy that the text belongs to, as {@link AnalysisContext#origin} does.
+   * Returns the view or policy whose SQL text is being analysed, as {@link AnalysisContext#origin}
+   * does.
    */
   String origin() {
     return origin;
@@ -234,8 +235,8 @@ public final class CallBuilder {
   }
 
   /**
-   * Converts the arguments of an aggregate function. In the SUM of a text column, texts that are
-   * not numbers count as 0.
+   * Converts the arguments of an aggregate function. In the SUM of a string column, non-numeric
+   * strings are treated as 0.
    */
   List<RexNode> convertAggregateArguments(ResolvedFunction function, List<RexNode> arguments) {
     List<RexNode> converted = convert(arguments, function.parameterTypes());

@@ -11,14 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts constants that are compared with a column to the column's type. Like Hive, this happens
- * before any other conversion. So {@code id = '9007199254740993'} compares exactly, and readers can
- * skip data by it.
+ * Converts constants that are compared with a column to the column's type. As in Hive, this happens
+ * before any other conversion. {@code id = '9007199254740993'} therefore compares exactly, and file
+ * readers can use the comparison to skip data.
  */
 final class ComparedConstant {
   /**
-   * The texts that Hive reads as a number in a comparison, with the type suffix of a numeric
-   * literal.
+   * Matches the strings that Hive reads as a number in a comparison, optionally with the type
+   * suffix of a numeric literal.
    */
   private static final Pattern NUMBER =
       Pattern.compile(
@@ -26,8 +26,8 @@ final class ComparedConstant {
               + "|([+-]?[0-9]++)[lL]");
 
   /**
-   * Limit on the length of a number in characters. No column holds a longer one, and the time for
-   * parsing a number grows with the square of its length.
+   * Limit on the length of a number in characters. No column holds a longer number, and the time
+   * for parsing a number grows with the square of its length.
    */
   private static final int MAX_NUMBER_LENGTH = 400;
 

@@ -29,9 +29,9 @@ import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * Builds comparisons of values of any types. A constant beside a column is converted to the
- * column's type, see {@link ComparedConstant}. Then both sides are converted to {@link
- * TypeCoercion#comparisonType}.
+ * Builds comparisons of values of any types. A constant that is compared with a column is first
+ * converted to the column's type, see {@link ComparedConstant}. Then both sides are converted to
+ * {@link TypeCoercion#comparisonType}.
  */
 final class ComparisonBuilder {
   private final CallBuilder calls;
@@ -72,8 +72,9 @@ final class ComparisonBuilder {
   }
 
   /**
-   * Returns whether converting the value to the type can turn a non-NULL value into NULL. Such a
-   * result must not count as equal to NULL.
+   * Returns whether converting the value to the type can turn a non-NULL value into NULL. An
+   * example is a non-numeric string that is converted to a number. A null-safe comparison must not
+   * treat that result as equal to a real NULL.
    */
   static boolean canBecomeNull(RexNode value, DataType type) {
     return CallBuilder.type(value).isCharacter()
@@ -118,8 +119,8 @@ final class ComparisonBuilder {
 
   /**
    * Builds the comparison of {@code CASE operand WHEN constant}. The constant is converted to the
-   * operand's type even if the operand is not a column. If the operand is a text, a number or a
-   * date is converted to text.
+   * operand's type even if the operand is not a column. If the operand is a string, a numeric or
+   * date constant is converted to a string.
    */
   RexNode compareCaseOperand(RexNode operand, RexNode when, Location location) {
     RexNode compared = when;
@@ -164,7 +165,10 @@ final class ComparisonBuilder {
                 SqlStdOperatorTable.LESS_THAN_OR_EQUAL, converted, calls.convert(greatest, type))));
   }
 
-  /** Converts a constant beside a CHAR column to CHAR, so that trailing blanks do not count. */
+  /**
+   * Converts a string constant that is a BETWEEN bound of a CHAR column to CHAR, so that trailing
+   * blanks are ignored.
+   */
   private RexNode convertBound(RexNode value, RexNode bound) {
     boolean padded = CallBuilder.type(value).kind() == TypeKind.CHAR && isColumn(value);
     return padded && CallBuilder.type(bound).kind() == TypeKind.STRING
@@ -243,8 +247,8 @@ final class ComparisonBuilder {
 
   /**
    * Returns the common type of all compared values that are not literals, if it is an exact numeric
-   * type and every literal converts to it without loss. Then the column needs no cast, and readers
-   * can skip data by the comparison.
+   * type and every literal converts to it without loss. Then the column needs no cast, and file
+   * readers can use the comparison to skip data.
    */
   private Optional<DataType> narrowedType(List<RexNode> values) {
     DataType type = null;

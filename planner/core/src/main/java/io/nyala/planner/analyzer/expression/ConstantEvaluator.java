@@ -102,7 +102,7 @@ public final class ConstantEvaluator {
                           new SqlExpression.TimestampLiteral(expression.location(), text))
                       .value())
               : Optional.empty();
-      case TIMESTAMPLOCALTZ -> // partitions are named in UTC, as Hive names them
+      case TIMESTAMPLOCALTZ -> // as in Hive, partition names contain the time in UTC
           value instanceof String text
               ? InstantText.parse(text, ZoneOffset.UTC).map(instant -> instant)
               : Optional.empty();

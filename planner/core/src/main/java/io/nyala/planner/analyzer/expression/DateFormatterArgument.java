@@ -35,8 +35,8 @@ final class DateFormatterArgument {
   }
 
   /**
-   * Returns the arguments to call the function with. Only functions that take a date pattern get an
-   * additional one.
+   * Returns the arguments to call the function with. Only functions that take a date pattern get
+   * the additional argument.
    */
   List<RexNode> withFormatterArgument(
       String function, List<RexNode> arguments, CallBuilder calls, Location location) {

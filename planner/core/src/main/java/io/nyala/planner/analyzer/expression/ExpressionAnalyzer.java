@@ -89,8 +89,8 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Returns an analyzer for the body of a macro. It knows the macros around the body, to detect
-   * recursion.
+   * Configures this analyzer for the body of a macro. The given expander holds the enclosing
+   * macros, so that it can detect recursion.
    */
   ExpressionAnalyzer withMacros(MacroExpander inside) {
     macros = inside;
@@ -123,7 +123,8 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Returns the last name by which the text referred to each field of the row, for error messages.
+   * Returns, by field position, the column name that the SQL text used most recently for that
+   * field. Used in error messages.
    */
   public Map<Integer, SqlExpression.ColumnName> named() {
     return named;
@@ -265,13 +266,13 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Resolves a column name. The longest prefix that is a column counts; the remaining parts are
-   * fields of structs.
+   * Resolves a column name. The longest prefix that resolves to a column is the column; the
+   * remaining parts are fields of structs.
    */
   private RexNode column(SqlExpression.ColumnName name) {
     int count = name.parts().size();
     if (count == 1) {
-      return plainColumn(name, true); // may be an alias, whatever columns exist
+      return plainColumn(name, true); // a single name can also be an alias
     }
     int length = Math.min(count, 3);
     while (length > 1 && names.find(name.first(length), scope) == null) {
@@ -290,7 +291,7 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Resolves a name that consists of a column only.
+   * Resolves a column name that has no struct fields after it.
    *
    * @param bare whether the text gives the column without a relation. In the definition of a new
    *     view the relation's name is then added, because other relations may get a column of the
@@ -393,7 +394,7 @@ public final class ExpressionAnalyzer {
     return calls.call(call.name(), arguments, call.location());
   }
 
-  /** Returns the columns that {@code *} stands for as the argument of a function. */
+  /** Returns the columns to which {@code *} expands as the argument of a function. */
   private List<RexNode> expandStarArgument(SqlExpression.Call call) {
     List<SqlExpression> columns = new ArrayList<>();
     List<String> spelledOut = new ArrayList<>();
@@ -414,8 +415,8 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Returns the current date or time in UTC for the texts of policies. The user can set the
-   * session's time zone and could otherwise see other rows by it.
+   * Returns the current date or time in UTC for row filters and masks. They ignore the session's
+   * time zone, because a user could otherwise change the zone to see other rows.
    */
   private RexNode currentTimeInUtc(SqlExpression.Call call) {
     accesses.noteTime();

@@ -12,20 +12,24 @@ import org.apache.calcite.rex.RexNode;
  * of all later phases. Not thread-safe.
  */
 final class ExpressionGrowth {
-  /** Number of parts up to which an expression is always accepted. */
+  /** Number of nodes up to which an expression is always accepted. */
   private static final long FREE_PARTS = 1_000_000;
 
-  /** Number of parts that a larger expression may have for each part of the text. */
+  /** Maximum number of nodes of a larger expression per node of its syntax tree. */
   private static final long MAX_FACTOR = 100;
 
-  /** Smaller expressions are counted again instead of being remembered. */
+  /**
+   * The size of an expression is cached from this number of nodes on. Smaller expressions are
+   * counted again.
+   */
   private static final long REMEMBERED_PARTS = 16;
 
   private final IdentityHashMap<RexNode, Long> sizes = new IdentityHashMap<>();
   private long writtenParts;
 
   /**
-   * Counts one part of the text, and returns its translation.
+   * Checks the size of the expression that one node of the syntax tree was translated to, and
+   * returns the expression unchanged.
    *
    * @throws NyalaException STATEMENT_TOO_LARGE
    */

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  */
 final class LiteralConversion {
   /**
-   * Matches whole numbers that are short enough for DOUBLE to hold them exactly, so that a
-   * comparison does not depend on the type.
+   * Matches whole numbers that are short enough for DOUBLE to hold them exactly, so that comparing
+   * them as integers gives the same result as comparing them as DOUBLE.
    */
   private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,15}");
 

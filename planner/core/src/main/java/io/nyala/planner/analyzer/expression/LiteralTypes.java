@@ -126,7 +126,7 @@ final class LiteralTypes {
     }
     int whole = end - from;
     if (whole > DataType.MAX_DECIMAL_PRECISION) {
-      // A number with one digit too many, which the caller rejects.
+      // Returns a short substitute that also has too many digits, so that the caller rejects it.
       return "1" + "0".repeat(DataType.MAX_DECIMAL_PRECISION);
     }
     return text.substring(from, Math.min(text.length(), end + 2 + DataType.MAX_DECIMAL_PRECISION));
@@ -161,7 +161,10 @@ final class LiteralTypes {
     return new Literal(DataType.DOUBLE, negative ? -value : value);
   }
 
-  /** Returns the days since 1970-01-01 of a text in the format {@code yyyy-M-d}. */
+  /**
+   * Parses a date literal in the format {@code yyyy-M-d}. The value is the number of days since
+   * 1970-01-01.
+   */
   static Literal date(SqlExpression.DateLiteral literal) {
     Matcher matcher = DATE.matcher(literal.text().strip());
     if (matcher.matches()) {
@@ -206,7 +209,7 @@ final class LiteralTypes {
     }
   }
 
-  /** Returns an instant. The text must name its time zone, as in Hive. */
+  /** Parses a TIMESTAMPLOCALTZ literal. As in Hive, the string must include a time zone. */
   static Literal instant(SqlExpression.InstantLiteral literal) {
     return new Literal(
         DataType.TIMESTAMPLOCALTZ,

@@ -41,8 +41,8 @@ public final class MacroExpander {
   }
 
   /**
-   * Returns the macro that a call refers to. Views and policies cannot refer to macros, because
-   * their texts must mean what their authors meant.
+   * Returns the macro that a call refers to. Views and policies cannot refer to macros, because a
+   * macro of the reader's session must not change their meaning.
    */
   Optional<Macro> find(SqlExpression.Call call) {
     if (environment.rights() != ReadRights.USER) {

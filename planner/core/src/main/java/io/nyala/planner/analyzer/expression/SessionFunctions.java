@@ -16,9 +16,10 @@ final class SessionFunctions {
   /**
    * Returns the value of a call; empty for other functions.
    *
-   * @param rights the rights with which the text reads. Under impersonation, only the text that the
-   *     user sends can distinguish the authenticated user from the impersonated one. In the texts
-   *     of policies and views both functions return the impersonated user
+   * @param rights identifies whether the call is in the user's statement, a view or a policy. Under
+   *     impersonation, {@code logged_in_user()} returns the authenticated user only in the user's
+   *     statement. In views and policies it returns the impersonated user, as {@code
+   *     current_user()} does
    */
   static Optional<String> value(
       SqlExpression.Call call, PlannerContext context, ReadRights rights) {

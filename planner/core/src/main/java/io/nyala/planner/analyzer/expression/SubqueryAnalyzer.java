@@ -66,8 +66,8 @@ final class SubqueryAnalyzer {
 
   /**
    * Makes the plan of a scalar subquery fail if it returns more than one row. Calcite would add the
-   * same check when it removes the subquery, but an error could then not name the view whose text
-   * contains the subquery.
+   * same check when it removes the subquery, but the error of that check would not identify the
+   * view whose text contains the subquery.
    */
   private RelNode enforceSingleRow(RelNode rel) {
     if (hasAtMostOneRow(rel)) {
@@ -99,7 +99,7 @@ final class SubqueryAnalyzer {
 
   /**
    * Replaces the SELECT list of an EXISTS subquery by a constant, because it does not affect the
-   * result. So {@code *} requires no privileges on the columns there.
+   * result. {@code EXISTS (SELECT * ...)} therefore requires no privileges on the columns.
    */
   private static Query withConstantSelectList(Query query) {
     if (query.body() instanceof Query.Select select
@@ -150,9 +150,9 @@ final class SubqueryAnalyzer {
   }
 
   /**
-   * Builds {@code value NOT IN (query)}. If the value is a text that is not a number and the query
-   * returns numbers, the text's conversion is NULL. The text still differs from every number, so
-   * the result is true, unless the query returns a NULL, which makes it unknown.
+   * Builds {@code value NOT IN (query)}. If the value is a non-numeric string and the query returns
+   * numbers, the string converts to NULL. The string is still treated as different from every
+   * number. The result is therefore true, or unknown if the query returns a NULL.
    */
   RexNode notIn(SqlExpression.InSubquery in) {
     ComparisonSides compared = compare(columns(in.value()), in.query(), true, in.location());
@@ -222,9 +222,9 @@ final class SubqueryAnalyzer {
   /**
    * Analyses both sides of a comparison with a subquery.
    *
-   * @param equality whether the comparison is an equality. Then rows of the subquery whose text
-   *     does not convert to the common type are left out, because they equal nothing and must not
-   *     count as NULL
+   * @param equality whether the comparison is an equality. If so, rows of the subquery whose string
+   *     does not convert to the common type are removed, because they equal nothing and must not be
+   *     treated as NULL
    */
   private ComparisonSides compare(
       List<SqlExpression> values, Query query, boolean equality, Location location) {

@@ -42,7 +42,7 @@ final class UserFunctionAnalyzer {
   }
 
   /**
-   * Returns the function that a call refers to, if it exists and the user may know of it.
+   * Returns the function that a call refers to, if it exists and is visible to the user.
    *
    * @throws NyalaException ACCESS_DENIED without SELECT on the function
    */
@@ -52,8 +52,8 @@ final class UserFunctionAnalyzer {
       return Optional.empty();
     }
     if (dot < 0) {
-      // a view refers to the functions that its author meant, not to temporary functions of its
-      // reader
+      // Temporary functions are not visible inside views, because the reader's session must not
+      // change the meaning of a view.
       Optional<UserFunction> temporary =
           environment.rights() == ReadRights.USER
               ? functions.temporary(call.name())
@@ -152,8 +152,8 @@ final class UserFunctionAnalyzer {
   }
 
   /**
-   * Returns the only non-NULL value of a group. MAX does not work for nested types without an
-   * order; such values are collected in a list.
+   * Returns the only non-NULL value of a group. Uses MAX for primitive types. Nested types have no
+   * order, so their value is collected in a list whose first element is returned.
    */
   private RexNode onlyNonNullValue(RexNode atRows, AggregateCollector collector) {
     if (!CallBuilder.type(atRows).isNested()) {
@@ -170,8 +170,8 @@ final class UserFunctionAnalyzer {
 
   /**
    * Builds the call of an aggregate function over a window frame. The function receives the rows of
-   * the frame as an array of structs. It receives constant arguments once more on their own,
-   * because its class may need them.
+   * the frame as an array of structs. Constant arguments are also passed as separate operands,
+   * because the function's Java class may need their values.
    *
    * @param overFrame builds the call of a built-in aggregate function over the frame
    */

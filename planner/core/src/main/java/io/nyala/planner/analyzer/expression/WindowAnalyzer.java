@@ -46,7 +46,8 @@ public final class WindowAnalyzer {
       Set.of("lag", "lead", "first_value", "last_value");
 
   /**
-   * Aggregate functions whose result does not depend on which one of several equal values is used.
+   * Aggregate functions that support DISTINCT in a window. Their result does not depend on which of
+   * several equal values is kept.
    */
   private static final Set<String> DISTINCT =
       Set.of(
@@ -225,7 +226,8 @@ public final class WindowAnalyzer {
     if (arguments.size() < 3) {
       return found;
     }
-    // The same function over a constant tells a missing row from a row whose value is NULL.
+    // The default applies only if there is no row at the offset, not if that row's value is NULL.
+    // LAG or LEAD of the constant TRUE is NULL exactly if the row is missing.
     RexNode exists =
         buildOver(
             new NyalaWindowFunction(call.name(), DataType.BOOLEAN),

@@ -131,8 +131,8 @@ final class GroupedScope {
 
   /**
    * Returns for each grouping set a copy of the input with the keys, the set's id and the columns.
-   * User-defined aggregate functions need the rows of each set separately. So their calls are
-   * computed above the copies, and only their arguments below.
+   * User-defined aggregate functions need the rows of each set separately. Their calls are
+   * therefore computed after the rows are copied, and only their arguments before.
    */
   private RelNode expandGroupingSets(GroupingExpansion expansion, List<RexNode> columns) {
     List<RexNode> below = new ArrayList<>(columns.subList(0, keyPositions.size()));
@@ -279,7 +279,7 @@ final class GroupedScope {
   private RuntimeException notGroupedError(int index) {
     ColumnName name = columnNames.get(index);
     if (name == null) {
-      // the column is named only inside the subquery
+      // Only a subquery refers to the column, so no name or location was recorded for it.
       String column =
           ungroupedScope.fields().stream()
               .filter(field -> field.index() == index)

@@ -33,7 +33,7 @@ import org.apache.calcite.util.ImmutableBitSet;
  * set, with NULL for the keys that are not in the set. The id of the set becomes an additional key.
  *
  * <pre>
- *   FullJoin(id = all)                      only for the empty set, which has a row without input
+ *   FullJoin(id = all)                      only for the set (), whose row exists for empty input
  *     Aggregate(keys, id)
  *       Project(CASE in0 THEN key0 …, id, columns)
  *         Join(true)
@@ -63,7 +63,7 @@ final class GroupingExpansion {
   private final List<List<Integer>> sets;
 
   /**
-   * @param sets positions of the keys in each set; duplicate sets count once, as in Hive
+   * @param sets positions of the keys in each set; duplicate sets are removed, as in Hive
    */
   GroupingExpansion(int keyCount, List<List<Integer>> sets) {
     if (keyCount > MAX_KEYS) {

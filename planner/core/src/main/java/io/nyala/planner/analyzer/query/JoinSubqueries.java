@@ -90,8 +90,9 @@ final class JoinSubqueries {
   private RelNode buildWithComputedColumns(RexNode condition, Location location) {
     Side leftSide = new Side(left, 0);
     Side rightSide = new Side(right, leftCount);
-    // Each subquery is first replaced by a reference to a position that no field has; its real
-    // position is known only after all subqueries were seen.
+    // Each subquery is first replaced by a placeholder reference past the last field: at even
+    // offsets for the left side and odd offsets for the right side. The real positions are known
+    // only after all subqueries were collected.
     RexNode replaced =
         condition.accept(
             new RexShuttle() {

@@ -36,8 +36,8 @@ import org.apache.calcite.rex.RexUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Analyses the relations in FROM and returns them as a single row, over which the expressions of
- * the block are analysed.
+ * Analyses the relations in FROM and combines their columns into one row type, over which the
+ * expressions of the block are analysed.
  */
 public final class RelationAnalyzer {
   private final AnalysisContext environment;
@@ -98,8 +98,8 @@ public final class RelationAnalyzer {
   }
 
   /**
-   * Gives the columns of a query an alias as their qualifier and, if the text lists names, new
-   * names.
+   * Qualifies the columns of a query with an alias. Also renames the columns if {@code columns} is
+   * not empty.
    */
   private static AnalyzedQuery withAlias(
       AnalyzedQuery query, String alias, List<Identifier> columns) {

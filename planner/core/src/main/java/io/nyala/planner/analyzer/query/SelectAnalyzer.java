@@ -70,8 +70,8 @@ final class SelectAnalyzer {
   /**
    * An analysed item of the SELECT list.
    *
-   * @param qualifier the alias that the label shows, for a column that {@code *} stands for; else
-   *     empty
+   * @param qualifier the table alias that precedes the name in the column's label, as for columns
+   *     from {@code *}; empty if the label has none
    */
   private record Item(String qualifier, String name, RexNode node, Set<ColumnUse> uses) {
     Item withNode(RexNode newNode) {
@@ -210,7 +210,8 @@ final class SelectAnalyzer {
                 .withWindows(select.windows());
         RexNode node = analyzer.analyze(expression.expression());
         if (!(expression.expression() instanceof SqlExpression.ColumnName)) {
-          // the expression may be evaluated even if nothing reads it, and an error reveals values
+          // Requires privileges on the expression's columns even if no outer query reads the
+          // result. The expression may still be evaluated, and an error could reveal values.
           analyzer.markUsed();
         }
         named.putAll(analyzer.named());
@@ -230,7 +231,10 @@ final class SelectAnalyzer {
     return items;
   }
 
-  /** Returns the alias that a column's label shows if the text names the column with it. */
+  /**
+   * Returns the table alias {@code t} of an item of the form {@code t.c}, for use in the column's
+   * label; empty for all other items.
+   */
   private static String qualifier(Query.SelectItem.Expression item, Scope scope) {
     return item.alias().isEmpty()
             && item.expression() instanceof SqlExpression.ColumnName column
@@ -241,9 +245,9 @@ final class SelectAnalyzer {
   }
 
   /**
-   * Returns whether a name is a regular expression that stands for all matching columns. This is
-   * Hive's meaning of back quotes before version 0.13; old scripts enable it for SELECT lists. The
-   * text of a new view gets the matching names instead.
+   * Returns whether a name is a regular expression that selects all matching columns. This is
+   * Hive's meaning of back quotes before version 0.13; old scripts enable it for SELECT lists. In
+   * the stored text of a new view, the pattern is replaced by the matching names.
    */
   private boolean isPattern(SqlExpression.ColumnName name) {
     return environment.rights() == ReadRights.USER
@@ -272,7 +276,7 @@ final class SelectAnalyzer {
   }
 
   /**
-   * Adds the columns that a {@code *} or a regular expression stands for, in the order of the row.
+   * Adds the columns to which a {@code *} or a regular expression expands, in the order of the row.
    */
   private void expandColumns(
       Location location,
@@ -367,7 +371,8 @@ final class SelectAnalyzer {
       keys.add(key);
     }
     if (environment.recordsText()) {
-      // in the text of a view, the grouping sets must name the keys exactly as GROUP BY does
+      // Analyses the keys that the grouping sets repeat, so that the stored text of the view
+      // qualifies them exactly as it qualifies the keys of GROUP BY.
       new ExpressionAnalyzer(environment, scope)
           .withAliases(aliases(items, Aliases.Order.LAST))
           .analyze(select.repeatedKeys());

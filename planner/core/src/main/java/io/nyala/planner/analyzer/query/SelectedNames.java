@@ -10,7 +10,7 @@ import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexVisitorImpl;
 import org.jspecify.annotations.Nullable;
 
-/** Names the columns of one SELECT list as Hive does, from left to right. */
+/** Derives the column names of one SELECT list as Hive does, from left to right. */
 final class SelectedNames {
   private final Set<String> usedNames = new HashSet<>();
   private int windows;

@@ -174,7 +174,10 @@ final class SetOperationAnalyzer {
     return references;
   }
 
-  /** Returns the first columns of those rows whose last column has the given value. */
+  /**
+   * Keeps the rows whose last column equals {@code value}, and projects their first {@code columns}
+   * columns.
+   */
   private RelNode rowsWithLastValue(RelNode counted, int columns, long value) {
     RexNode condition =
         environment

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context in which a query is analysed: the services, the rights with which it reads, and the
- * common tables that it can refer to. Immutable, except for the counters of table references,
- * queries and macro expressions, and the state of {@link CommonTables}.
+ * common tables (the named queries of WITH clauses) that it can refer to. Immutable, except for the
+ * counters of table references, queries and macro expressions, and the state of {@link
+ * CommonTables}.
  */
 public final class AnalysisContext {
   private final Services services;
@@ -67,7 +68,8 @@ public final class AnalysisContext {
 
   /**
    * Analyses queries. Expressions and views contain queries, which again contain expressions and
-   * views. They reach the analysis of queries only through this interface.
+   * views. Their analyzers call the query analyzer through this interface, which avoids a
+   * dependency cycle between the packages.
    */
   @FunctionalInterface
   public interface QueryAnalysis {
@@ -75,9 +77,7 @@ public final class AnalysisContext {
     AnalyzedQuery analyze(AnalysisContext environment, Query query, @Nullable Scope outer);
   }
 
-  /**
-   * A common table that is visible at some place of the text, with the WITH clause that defines it.
-   */
+  /** A common table that is in scope, together with the WITH clause that defines it. */
   public record CommonQuery(CommonTable table, CommonTables tables) {
     /** See {@link CommonTables#analyze}. */
     public AnalyzedQuery analyze() {
@@ -86,8 +86,8 @@ public final class AnalysisContext {
   }
 
   /**
-   * Numbers the table references of one text, and counts the queries and macro expressions that
-   * become part of it. The texts of policies have counters of their own.
+   * Numbers the table references of one SQL text, and counts the queries and macro expressions into
+   * which the text expands. Each row filter and mask has its own counters.
    */
   private static final class TextCounters {
     private final String prefix;
@@ -187,9 +187,10 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns the environment for a place that can refer to common tables.
+   * Returns the environment for a query that can refer to the given common tables.
    *
-   * @param inside the common table whose query contains the place; empty for none
+   * @param inside the common table that the query defines; empty for the query that follows the
+   *     WITH clause
    */
   AnalysisContext with(CommonTables tables, String inside) {
     return new AnalysisContext(
@@ -243,7 +244,7 @@ public final class AnalysisContext {
   }
 
   /**
-   * Analyses a query at this place of the text.
+   * Analyses a query in this context.
    *
    * @param outer the enclosing block, to whose columns the query may refer; null for none
    */
@@ -256,8 +257,8 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns a setting of the session that changes what a text means. Settings apply only to the
-   * text that the user sends. Views and policies give the same rows in every session, so their
+   * Returns a setting of the session that changes the meaning of SQL text. Settings apply only to
+   * the text that the user sends. Views and policies give the same rows in every session, so their
    * texts ignore settings; a text that becomes the definition of a view ignores them too.
    *
    * @param defaultValue the value that applies to stored texts
@@ -310,7 +311,7 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns the common table that a name refers to at this place. The innermost WITH clause is
+   * Returns the common table that a name refers to in this context. The innermost WITH clause is
    * searched first.
    */
   public Optional<CommonQuery> commonTable(String name) {
@@ -325,7 +326,10 @@ public final class AnalysisContext {
     return Optional.empty();
   }
 
-  /** Returns the key of the next table reference. Both passes give a reference the same key. */
+  /**
+   * Returns the key of the next table reference. A statement is analysed in two passes, and both
+   * give a reference the same key; see {@link AccessTracker}.
+   */
   public String nextReference() {
     return counters.next();
   }

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The common tables of one WITH clause. Each common table is analysed anew wherever it is read. Its
- * query can refer to all other common tables of the same WITH, before or after it. Its own name,
- * however, refers to a table outside the WITH.
+ * The common table expressions (named queries) of one WITH clause. Each common table is analysed
+ * anew wherever it is read. Its query can refer to all other common tables of the same WITH, before
+ * or after it. Its own name, however, refers to a table outside the WITH.
  */
 final class CommonTables {
   /**

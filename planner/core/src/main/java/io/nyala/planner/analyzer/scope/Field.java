@@ -8,16 +8,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column that expressions may name.
+ * A column to which expressions can refer.
  *
  * @param qualifier alias of the relation in lower case; empty for none
  * @param database set only for a table without alias: then {@code db.table.column} works
- * @param index position in the row; −1 if the row does not hold the column, because the first pass
- *     found no reference to it or because its type cannot be read
- * @param reference the table column itself, used to record that the text names it; null for
+ * @param index position in the row; −1 if the row does not hold the column, because the first of
+ *     the two analysis passes found no reference to it or because its type cannot be read
+ * @param reference the table column itself, used to record that the SQL text refers to it; null for
  *     computed columns
  * @param uses the table columns on which the value depends
- * @param listing by which names a text can refer to the column
+ * @param listing whether the column is reachable by {@code *}, by its name, or only by its
+ *     qualified name
  */
 public record Field(
     String qualifier,
@@ -28,7 +29,7 @@ public record Field(
     @Nullable ColumnUse reference,
     Set<ColumnUse> uses,
     Listing listing) {
-  /** Says by which names a text can refer to a column. */
+  /** Defines how SQL text can refer to a column. */
   public enum Listing {
     /** By {@code *} and by its name. */
     LISTED,
@@ -63,7 +64,7 @@ public record Field(
         listing);
   }
 
-  /** Returns the field so that only its qualified name refers to it. */
+  /** Returns a copy of the field that is reachable only by its qualified name. */
   public Field hidden() {
     return new Field(qualifier, database, name, type, index, reference, uses, Listing.QUALIFIED);
   }
@@ -73,7 +74,7 @@ public record Field(
     return listing == Listing.LISTED;
   }
 
-  /** Records that the text names the column. */
+  /** Records that the SQL text refers to the column, so that the scan will produce it. */
   public void touch() {
     if (reference != null) {
       reference.table().referenced().add(reference.column());

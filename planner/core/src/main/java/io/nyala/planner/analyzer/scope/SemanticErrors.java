@@ -16,12 +16,15 @@ public final class SemanticErrors {
     return HiveErrors.semantic(code, line(location) + message);
   }
 
-  /** Creates an error that names no place in the text. */
+  /** Creates an error without a line and column. */
   public static NyalaException general(ErrorCode code, String message) {
     return HiveErrors.semantic(code, message);
   }
 
-  /** Adds the place in the text to an error of the function registry, which does not know it. */
+  /**
+   * Adds the line and column to an error that was created without them, for example by the function
+   * registry.
+   */
   public static NyalaException located(NyalaException cause, Location location) {
     if (cause.code() == ErrorCode.INTERNAL_ERROR) {
       return cause;
@@ -34,9 +37,9 @@ public final class SemanticErrors {
   }
 
   /**
-   * Returns {@code ; did you mean 'x'?}, or an empty text if no candidate is similar.
+   * Returns {@code ; did you mean 'x'?}, or an empty string if no candidate is similar.
    *
-   * @param candidates only names that the user may know
+   * @param candidates only names that the user is permitted to see
    */
   public static String didYouMean(String name, Collection<String> candidates) {
     return SimilarNames.nearest(name, candidates)

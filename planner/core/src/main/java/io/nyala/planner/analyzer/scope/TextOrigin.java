@@ -18,7 +18,10 @@ public record TextOrigin(boolean isView, TableName name) {
     return VIEW_PREFIX + view.database() + "." + view.table();
   }
 
-  /** Returns the origin of a row filter or mask of a table or view that the statement names. */
+  /**
+   * Returns the origin of a row filter or mask of a table or view that the statement reads
+   * directly.
+   */
   static String ofPolicy(TableName table) {
     return POLICY_PREFIX + table.database() + "." + table.table();
   }
