@@ -249,9 +249,9 @@ public final class Planner {
    *     convert
    */
   public Literal constant(SqlExpression expression, DataType type) {
-    boolean nested =
+    boolean needsDeepStack =
         expression instanceof SqlExpression.Call || expression instanceof SqlExpression.Cast;
-    return nested
+    return needsDeepStack
         ? DeepStackExecutor.call("nyala-constant", () -> analyzer.constant(expression, type))
         : analyzer.constant(expression, type);
   }

@@ -204,7 +204,7 @@ public final class AccessTracker {
    */
   public void requireUnrestricted(TableSnapshot table, AccessAction action) {
     if (isRestricted(table)) {
-      throw denied(action, table.name());
+      throw accessDeniedError(action, table.name());
     }
   }
 
@@ -228,9 +228,9 @@ public final class AccessTracker {
    * names and those of an old version. Policies refer to columns by name, so they cannot protect a
    * column that was renamed or dropped since.
    *
-   * @param what describes the old version in the error message
+   * @param stateDescription describes the old version in the error message
    */
-  public void requireWhole(TableSnapshot current, TableSnapshot old, String what) {
+  public void requireWhole(TableSnapshot current, TableSnapshot old, String stateDescription) {
     TableName name = current.name();
     Set<String> columns = new LinkedHashSet<>();
     current.allColumns().forEach(column -> columns.add(column.name()));
@@ -238,19 +238,19 @@ public final class AccessTracker {
     AccessControl control = context.accessControl();
     TablePolicy policy =
         control.tablePolicy(context.access(), name.database(), name.table(), List.copyOf(columns));
-    boolean whole = policy.rowFilter().isEmpty() && policy.masks().isEmpty();
+    boolean isFullyReadable = policy.rowFilter().isEmpty() && policy.masks().isEmpty();
     for (String column : columns) {
       ColumnObject object = new ColumnObject(name.database(), name.table(), column);
-      whole =
-          whole
+      isFullyReadable =
+          isFullyReadable
               && control.isAllowed(
                   context.access(), new AccessRequest(AccessAction.SELECT, object));
     }
-    if (!whole) {
+    if (!isFullyReadable) {
       throw HiveErrors.accessDenied(
           context.access().identity().user(),
           "may not read "
-              + what
+              + stateDescription
               + " of ["
               + name
               + "]: that needs SELECT on all columns, without a row filter or mask");
@@ -289,7 +289,7 @@ public final class AccessTracker {
     }
   }
 
-  private NyalaException denied(AccessAction action, TableName table) {
+  private NyalaException accessDeniedError(AccessAction action, TableName table) {
     return HiveErrors.accessDenied(
         context.access().identity().user(),
         HiveErrors.lacksPrivilege(action, table.database() + "/" + table.table()));
@@ -429,22 +429,23 @@ public final class AccessTracker {
         continue;
       }
       TableName view = use.table();
-      TableTags own = tagsIn(view);
+      TableTags viewTags = tagsIn(view);
       for (String column : use.used()) {
         Set<String> tags = new TreeSet<>();
-        if (!own.hasEntry(column)) {
+        if (!viewTags.hasEntry(column)) {
           for (Origin origin : use.origins().getOrDefault(column, Set.of())) {
-            TableName below = origin.table();
-            tags.addAll(tagsIn(below).of(origin.column()));
+            TableName sourceTable = origin.table();
+            tags.addAll(tagsIn(sourceTable).of(origin.column()));
             tags.addAll(
                 policiesOfTags.tagsInPolicyStore(
-                    new ColumnObject(below.database(), below.table(), origin.column())));
+                    new ColumnObject(
+                        sourceTable.database(), sourceTable.table(), origin.column())));
           }
         }
         if (!tags.isEmpty()) {
-          ColumnObject asked = new ColumnObject(view.database(), view.table(), column);
+          ColumnObject viewColumn = new ColumnObject(view.database(), view.table(), column);
           TagCheckedRequest request =
-              new TagCheckedRequest(new AccessRequest(AccessAction.SELECT, asked), tags);
+              new TagCheckedRequest(new AccessRequest(AccessAction.SELECT, viewColumn), tags);
           policiesOfTags.require(context.access(), request.request(), tags);
           tagCheckedRequests.add(request);
         }
@@ -463,11 +464,11 @@ public final class AccessTracker {
    * column.
    */
   private Collection<String> requiredColumns(TableUse use) {
-    List<String> stored = policyColumns.getOrDefault(use.table(), List.of());
-    boolean places =
+    List<String> tableColumns = policyColumns.getOrDefault(use.table(), List.of());
+    boolean usesVirtualColumn =
         use.used().stream()
-            .anyMatch(name -> VirtualColumn.of(name).isPresent() && !stored.contains(name));
-    return places && !stored.isEmpty() ? stored : use.used();
+            .anyMatch(name -> VirtualColumn.of(name).isPresent() && !tableColumns.contains(name));
+    return usesVirtualColumn && !tableColumns.isEmpty() ? tableColumns : use.used();
   }
 
   /** Returns all table references in the order of the text. */

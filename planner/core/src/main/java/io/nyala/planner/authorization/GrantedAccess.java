@@ -157,13 +157,13 @@ public final class GrantedAccess {
   public void requireStillGranted(Instant now, Set<String> groups) {
     materializedViewAccess.forEach(view -> view.requireStillGranted(now, groups));
     long version = accessControl.policyVersion();
-    CheckResult known = lastCheck;
-    boolean nothingAsked = requests.isEmpty() && policies.isEmpty();
-    boolean fresh =
-        version == known.policyVersion()
-            && groups.equals(known.groups())
-            && now.isBefore(known.decidedAt().plus(RECHECK_INTERVAL));
-    if (nothingAsked || fresh) {
+    CheckResult previousCheck = lastCheck;
+    boolean hasNothingToCheck = requests.isEmpty() && policies.isEmpty();
+    boolean isCheckCurrent =
+        version == previousCheck.policyVersion()
+            && groups.equals(previousCheck.groups())
+            && now.isBefore(previousCheck.decidedAt().plus(RECHECK_INTERVAL));
+    if (hasNothingToCheck || isCheckCurrent) {
       return;
     }
     AccessContext current =
@@ -186,16 +186,18 @@ public final class GrantedAccess {
    * to the statement's access control, which may hold everything that the statement has read from
    * the catalog.
    *
-   * @param lasting an access control that refers to no statement
+   * @param sharedAccessControl an access control that refers to no statement
    */
-  public GrantedAccess detachedCopy(AccessControl lasting) {
+  public GrantedAccess detachedCopy(AccessControl sharedAccessControl) {
     return new GrantedAccess(
-        lasting,
+        sharedAccessControl,
         context,
         requests,
         tagCheckedRequests,
         policies,
-        materializedViewAccess.stream().map(view -> view.detachedCopy(lasting)).toList(),
+        materializedViewAccess.stream()
+            .map(view -> view.detachedCopy(sharedAccessControl))
+            .toList(),
         plannedPolicyVersion,
         repeatable,
         lastCheck.decidedAt());
@@ -210,7 +212,7 @@ public final class GrantedAccess {
    * @throws NyalaException ACCESS_DENIED if a privilege was revoked
    */
   public Optional<GrantedAccess> forNewRun(
-      AccessControl current, AccessContext other, Instant now) {
+      AccessControl current, AccessContext newContext, Instant now) {
     long version = current.policyVersion();
     if (!repeatable || version != plannedPolicyVersion) {
       return Optional.empty();
@@ -218,7 +220,7 @@ public final class GrantedAccess {
     for (AppliedPolicy applied : policies) {
       TableName table = applied.table();
       TablePolicy policy =
-          current.tablePolicy(other, table.database(), table.table(), applied.columns());
+          current.tablePolicy(newContext, table.database(), table.table(), applied.columns());
       if (!policy.equals(applied.policy())) {
         return Optional.empty();
       }
@@ -226,23 +228,24 @@ public final class GrantedAccess {
     List<GrantedAccess> views = new ArrayList<>();
     for (GrantedAccess view : materializedViewAccess) {
       boolean allowed =
-          view.requests.stream().allMatch(request -> current.isAllowed(other, request));
-      Optional<GrantedAccess> again =
-          allowed ? view.forNewRun(current, other, now) : Optional.empty();
-      if (again.isEmpty()) {
+          view.requests.stream().allMatch(request -> current.isAllowed(newContext, request));
+      Optional<GrantedAccess> renewedAccess =
+          allowed ? view.forNewRun(current, newContext, now) : Optional.empty();
+      if (renewedAccess.isEmpty()) {
         // The statement is analysed again; the user may still read the view's tables.
         return Optional.empty();
       }
-      views.add(again.get());
+      views.add(renewedAccess.get());
     }
     if (!requests.isEmpty()) {
-      current.require(other, requests);
+      current.require(newContext, requests);
     }
-    tagCheckedRequests.forEach(each -> current.tags().require(other, each.request(), each.tags()));
+    tagCheckedRequests.forEach(
+        each -> current.tags().require(newContext, each.request(), each.tags()));
     return Optional.of(
         new GrantedAccess(
             current,
-            other,
+            newContext,
             requests,
             tagCheckedRequests,
             policies,

@@ -54,8 +54,8 @@ final class ExpressionPrinter {
     if (call.name().equals("index")) {
       return print(arguments.get(0), columns) + "[" + print(arguments.get(1), columns) + "]";
     }
-    boolean sign = !Character.isLetter(call.name().charAt(0)) || call.name().equals("like");
-    if (sign && arguments.size() == 2) {
+    boolean isInfix = !Character.isLetter(call.name().charAt(0)) || call.name().equals("like");
+    if (isInfix && arguments.size() == 2) {
       return "("
           + print(arguments.get(0), columns)
           + " "
@@ -79,11 +79,11 @@ final class ExpressionPrinter {
       case CASE -> printCase(arguments, columns);
       case IN -> {
         List<Expression> values = arguments.subList(1, arguments.size());
-        boolean cut = values.size() > MAX_SHOWN_IN_VALUES;
+        boolean isTruncated = values.size() > MAX_SHOWN_IN_VALUES;
         yield print(arguments.get(0), columns)
             + " IN ("
-            + printAll(cut ? values.subList(0, MAX_SHOWN_IN_VALUES) : values, columns, ", ")
-            + (cut ? ", … " + values.size() + " values" : "")
+            + printAll(isTruncated ? values.subList(0, MAX_SHOWN_IN_VALUES) : values, columns, ", ")
+            + (isTruncated ? ", … " + values.size() + " values" : "")
             + ")";
       }
     };

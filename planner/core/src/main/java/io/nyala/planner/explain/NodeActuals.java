@@ -92,9 +92,9 @@ public record NodeActuals(Map<Figure, Long> figures) {
   }
 
   public NodeActuals withoutRows() {
-    Map<Figure, Long> others = new HashMap<>(figures);
-    others.remove(Figure.ROWS);
-    return new NodeActuals(others);
+    Map<Figure, Long> remainingFigures = new HashMap<>(figures);
+    remainingFigures.remove(Figure.ROWS);
+    return new NodeActuals(remainingFigures);
   }
 
   String text() {

@@ -161,9 +161,9 @@ public final class FragmentBuilder {
     PlanNode node =
         new PlanNode.ExchangeSource(
             nextId(), List.of(shared.fragment()), rel.types(), List.of(), OptionalInt.of(number));
-    NodeDetail below = details.get(rel.node().id());
-    if (below != null) {
-      describe(node, new NodeDetail(below.columns(), rel.estimate().rows(), List.of()));
+    NodeDetail inputDetail = details.get(rel.node().id());
+    if (inputDetail != null) {
+      describe(node, new NodeDetail(inputDetail.columns(), rel.estimate().rows(), List.of()));
     }
     Placement placement =
         rel.placement() instanceof Placement.Source || rel.placement() instanceof Placement.Bucketed
@@ -213,9 +213,9 @@ public final class FragmentBuilder {
   private PhysicalRel exchangeSource(
       PhysicalRel input, List<Integer> producers, List<SortKey> mergeKeys, Placement placement) {
     PlanNode node = new PlanNode.ExchangeSource(nextId(), producers, input.types(), mergeKeys);
-    NodeDetail below = details.get(input.node().id());
-    if (below != null) {
-      describe(node, new NodeDetail(below.columns(), input.estimate().rows(), List.of()));
+    NodeDetail inputDetail = details.get(input.node().id());
+    if (inputDetail != null) {
+      describe(node, new NodeDetail(inputDetail.columns(), input.estimate().rows(), List.of()));
     }
     return new PhysicalRel(node, placement, input.estimate());
   }

@@ -177,32 +177,35 @@ public sealed interface Placement {
 
     /** Returns whether an exchange by these columns would leave all rows where they are. */
     public boolean isPartitionedBy(List<Integer> columns) {
-      boolean same = keys.size() == columns.size();
-      for (int i = 0; same && i < keys.size(); i++) {
-        same = keys.get(i).contains(columns.get(i));
+      boolean matches = keys.size() == columns.size();
+      for (int i = 0; matches && i < keys.size(); i++) {
+        matches = keys.get(i).contains(columns.get(i));
       }
-      return same;
+      return matches;
     }
   }
 
   private static boolean colocates(List<List<Integer>> keys, List<Integer> columns) {
-    Set<Integer> known = new HashSet<>(columns);
-    return !keys.isEmpty() && keys.stream().allMatch(key -> key.stream().anyMatch(known::contains));
+    Set<Integer> columnSet = new HashSet<>(columns);
+    return !keys.isEmpty()
+        && keys.stream().allMatch(key -> key.stream().anyMatch(columnSet::contains));
   }
 
   private static List<List<Integer>> withEqualColumns(
       List<List<Integer>> keys, List<EqualColumns> pairs) {
-    Map<Integer, Set<Integer>> others = new HashMap<>();
+    Map<Integer, Set<Integer>> equalColumnsByColumn = new HashMap<>();
     for (EqualColumns pair : pairs) {
-      others.computeIfAbsent(pair.column(), column -> new LinkedHashSet<>()).add(pair.other());
+      equalColumnsByColumn
+          .computeIfAbsent(pair.column(), column -> new LinkedHashSet<>())
+          .add(pair.other());
     }
-    List<List<Integer>> more = new ArrayList<>();
+    List<List<Integer>> extendedKeys = new ArrayList<>();
     for (List<Integer> key : keys) {
       Set<Integer> columns = new LinkedHashSet<>(key);
-      key.forEach(column -> columns.addAll(others.getOrDefault(column, Set.of())));
-      more.add(List.copyOf(columns));
+      key.forEach(column -> columns.addAll(equalColumnsByColumn.getOrDefault(column, Set.of())));
+      extendedKeys.add(List.copyOf(columns));
     }
-    return more;
+    return extendedKeys;
   }
 
   /**
@@ -213,12 +216,12 @@ public sealed interface Placement {
       List<List<Integer>> keys, IntUnaryOperator position) {
     List<List<Integer>> moved = new ArrayList<>();
     for (List<Integer> key : keys) {
-      List<Integer> now =
+      List<Integer> newPositions =
           key.stream().map(position::applyAsInt).filter(column -> column >= 0).distinct().toList();
-      if (now.isEmpty()) {
+      if (newPositions.isEmpty()) {
         return List.of();
       }
-      moved.add(now);
+      moved.add(newPositions);
     }
     return moved;
   }

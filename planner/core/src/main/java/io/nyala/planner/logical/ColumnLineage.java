@@ -34,10 +34,10 @@ public final class ColumnLineage {
   /** Returns the origins of each output column, in order. */
   public static List<Set<Origin>> of(RelNode rel) {
     if (rel instanceof SecureScan scan) {
-      return scan(scan, of(scan.inner()));
+      return scanOrigins(scan, of(scan.inner()));
     }
     if (rel instanceof StoredScan scan) {
-      return scan(scan);
+      return scanOrigins(scan);
     }
     if (rel instanceof Project project) {
       List<Set<Origin>> input = of(project.getInput());
@@ -54,9 +54,9 @@ public final class ColumnLineage {
       return both;
     }
     if (rel instanceof Aggregate aggregate) {
-      return aggregate(aggregate);
+      return aggregateOrigins(aggregate);
     }
-    return rel instanceof SetOp ? byPosition(rel) : unknown(rel);
+    return rel instanceof SetOp ? setOperationOrigins(rel) : conservativeOrigins(rel);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class ColumnLineage {
    *
    * @param stored the origins of the columns below; for a view, the columns of its tables
    */
-  private static List<Set<Origin>> scan(SecureScan scan, List<Set<Origin>> stored) {
+  private static List<Set<Origin>> scanOrigins(SecureScan scan, List<Set<Origin>> stored) {
     List<Set<Origin>> columns = new ArrayList<>();
     for (String name : scan.getRowType().getFieldNames()) {
       Set<Origin> origins = new LinkedHashSet<>(Set.of(new Origin(scan.table().name(), name)));
@@ -79,7 +79,7 @@ public final class ColumnLineage {
    * every column, because it can reveal their values. For example, a file path contains partition
    * values.
    */
-  private static List<Set<Origin>> scan(StoredScan scan) {
+  private static List<Set<Origin>> scanOrigins(StoredScan scan) {
     TableName table = scan.table().name();
     Set<Origin> all = new LinkedHashSet<>();
     scan.table().allColumns().forEach(column -> all.add(new Origin(table, column.name())));
@@ -91,7 +91,7 @@ public final class ColumnLineage {
     return columns;
   }
 
-  private static List<Set<Origin>> aggregate(Aggregate aggregate) {
+  private static List<Set<Origin>> aggregateOrigins(Aggregate aggregate) {
     List<Set<Origin>> input = of(aggregate.getInput());
     List<Set<Origin>> columns = new ArrayList<>();
     aggregate.getGroupSet().forEach(key -> columns.add(input.get(key)));
@@ -103,8 +103,8 @@ public final class ColumnLineage {
     return columns;
   }
 
-  private static List<Set<Origin>> byPosition(RelNode rel) {
-    List<Set<Origin>> columns = empty(rel);
+  private static List<Set<Origin>> setOperationOrigins(RelNode rel) {
+    List<Set<Origin>> columns = emptyOriginSets(rel);
     for (RelNode input : rel.getInputs()) {
       List<Set<Origin>> origins = of(input);
       for (int i = 0; i < columns.size(); i++) {
@@ -114,15 +114,15 @@ public final class ColumnLineage {
     return columns;
   }
 
-  private static List<Set<Origin>> unknown(RelNode rel) {
-    List<Set<Origin>> columns = empty(rel);
+  private static List<Set<Origin>> conservativeOrigins(RelNode rel) {
+    List<Set<Origin>> columns = emptyOriginSets(rel);
     rel.getInputs().stream()
         .flatMap(input -> of(input).stream())
         .forEach(origins -> columns.forEach(column -> column.addAll(origins)));
     return columns;
   }
 
-  private static List<Set<Origin>> empty(RelNode rel) {
+  private static List<Set<Origin>> emptyOriginSets(RelNode rel) {
     List<Set<Origin>> columns = new ArrayList<>();
     rel.getRowType().getFieldList().forEach(field -> columns.add(new LinkedHashSet<>()));
     return columns;

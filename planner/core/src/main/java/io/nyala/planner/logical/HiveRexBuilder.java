@@ -39,12 +39,12 @@ public final class HiveRexBuilder extends RexBuilder {
     if (value instanceof Double number) {
       return Double.isFinite(number);
     }
-    boolean dated =
+    boolean isDateOrTimestamp =
         switch (literal.type().kind()) {
           case DATE, TIMESTAMP, TIMESTAMPLOCALTZ -> value != null;
           default -> false;
         };
-    if (!dated) {
+    if (!isDateOrTimestamp) {
       return true;
     }
     long day =

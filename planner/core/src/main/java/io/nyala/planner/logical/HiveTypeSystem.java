@@ -15,7 +15,7 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
   public static final int STRING_PRECISION = 65_536;
 
   static final int TIMESTAMP_PRECISION = 9;
-  private static final int MAX_DECIMAL = 38;
+  private static final int MAX_DECIMAL_PRECISION = 38;
   private static final int MIN_ADJUSTED_SCALE = 6;
 
   private HiveTypeSystem() {}
@@ -23,7 +23,7 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
   @Override
   public int getMaxPrecision(SqlTypeName typeName) {
     return switch (typeName) {
-      case DECIMAL -> MAX_DECIMAL;
+      case DECIMAL -> MAX_DECIMAL_PRECISION;
       case VARCHAR, VARBINARY -> STRING_PRECISION;
       case CHAR -> 255;
       case TIMESTAMP, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> TIMESTAMP_PRECISION;
@@ -33,7 +33,7 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
 
   @Override
   public int getMaxScale(SqlTypeName typeName) {
-    return typeName == SqlTypeName.DECIMAL ? MAX_DECIMAL : super.getMaxScale(typeName);
+    return typeName == SqlTypeName.DECIMAL ? MAX_DECIMAL_PRECISION : super.getMaxScale(typeName);
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
       sum =
           factory.createSqlType(
               SqlTypeName.DECIMAL,
-              Math.min(MAX_DECIMAL, argument.getPrecision() + 10),
+              Math.min(MAX_DECIMAL_PRECISION, argument.getPrecision() + 10),
               argument.getScale());
     } else if (SqlTypeName.INT_TYPES.contains(name)) {
       sum = factory.createSqlType(SqlTypeName.BIGINT);
@@ -76,9 +76,9 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
       return null;
     }
     int scale = Math.max(left.getScale(), right.getScale());
-    int whole =
+    int integerDigits =
         Math.max(left.getPrecision() - left.getScale(), right.getPrecision() - right.getScale());
-    return adjustPrecisionAndScale(factory, whole + scale + 1, scale, left, right);
+    return adjustPrecisionAndScale(factory, integerDigits + scale + 1, scale, left, right);
   }
 
   @Override
@@ -102,8 +102,8 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
       return null;
     }
     int scale = Math.max(MIN_ADJUSTED_SCALE, left.getScale() + right.getPrecision() + 1);
-    int whole = left.getPrecision() - left.getScale() + right.getScale();
-    return adjustPrecisionAndScale(factory, whole + scale, scale, left, right);
+    int integerDigits = left.getPrecision() - left.getScale() + right.getScale();
+    return adjustPrecisionAndScale(factory, integerDigits + scale, scale, left, right);
   }
 
   @Override
@@ -113,9 +113,9 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
       return null;
     }
     int scale = Math.max(left.getScale(), right.getScale());
-    int whole =
+    int integerDigits =
         Math.min(left.getPrecision() - left.getScale(), right.getPrecision() - right.getScale());
-    return adjustPrecisionAndScale(factory, whole + scale, scale, left, right);
+    return adjustPrecisionAndScale(factory, integerDigits + scale, scale, left, right);
   }
 
   /**
@@ -136,10 +136,11 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
       RelDataTypeFactory factory, int precision, int scale, RelDataType left, RelDataType right) {
     int newPrecision = precision;
     int newScale = scale;
-    if (precision > MAX_DECIMAL) {
-      int whole = precision - scale;
-      newScale = Math.max(MAX_DECIMAL - whole, Math.min(scale, MIN_ADJUSTED_SCALE));
-      newPrecision = MAX_DECIMAL;
+    if (precision > MAX_DECIMAL_PRECISION) {
+      int integerDigits = precision - scale;
+      newScale =
+          Math.max(MAX_DECIMAL_PRECISION - integerDigits, Math.min(scale, MIN_ADJUSTED_SCALE));
+      newPrecision = MAX_DECIMAL_PRECISION;
     }
     return factory.createTypeWithNullability(
         factory.createSqlType(SqlTypeName.DECIMAL, newPrecision, newScale),

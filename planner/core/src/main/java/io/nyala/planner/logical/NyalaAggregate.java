@@ -59,11 +59,11 @@ public final class NyalaAggregate extends SqlAggFunction {
    * Returns the view or policy whose text contains the call. The result is empty for COUNT, SUM,
    * MIN and MAX, which never fail.
    */
-  public static String originOf(SqlAggFunction called) {
-    if (called instanceof SingleValue value) {
+  public static String originOf(SqlAggFunction operator) {
+    if (operator instanceof SingleValue value) {
       return value.origin();
     }
-    return called instanceof NyalaAggregate aggregate ? aggregate.origin : "";
+    return operator instanceof NyalaAggregate aggregate ? aggregate.origin : "";
   }
 
   public ResolvedFunction function() {

@@ -90,7 +90,7 @@ public final class AggregateCollector {
    * to it.
    */
   RexNode add(Call call) {
-    int index = callIndexes.computeIfAbsent(call.equalityKey(), meaning -> calls.size());
+    int index = callIndexes.computeIfAbsent(call.equalityKey(), key -> calls.size());
     if (index == calls.size()) {
       calls.add(call);
     }

@@ -88,14 +88,14 @@ public final class CallBuilder {
 
   /** Returns a built-in function. Throws INVALID_FUNCTION if there is none with this name. */
   FunctionDefinition definition(String name, Location location) {
-    return functions.find(name).orElseThrow(() -> unknownFunction(name, location));
+    return functions.find(name).orElseThrow(() -> unknownFunctionError(name, location));
   }
 
   boolean isBuiltIn(String name) {
     return functions.find(name).isPresent();
   }
 
-  private NyalaException unknownFunction(String name, Location location) {
+  private NyalaException unknownFunctionError(String name, Location location) {
     List<String> names = new ArrayList<>();
     for (FunctionDefinition function : functions.functions()) {
       if (Character.isLetter(function.name().charAt(0))
@@ -169,13 +169,13 @@ public final class CallBuilder {
           ErrorCode.AGGREGATE_PLACE, location, "Not yet supported place for UDAF '" + name + "'");
     }
     ResolvedFunction function = resolve(definition, arguments, location);
-    SqlOperator shared = CALCITE_OPERATORS.get(name);
-    if (shared != null && arguments.size() == 2) {
-      return comparisons.compare(shared, arguments.get(0), arguments.get(1), location);
+    SqlOperator calciteOperator = CALCITE_OPERATORS.get(name);
+    if (calciteOperator != null && arguments.size() == 2) {
+      return comparisons.compare(calciteOperator, arguments.get(0), arguments.get(1), location);
     }
     List<RexNode> converted = convert(arguments, function.parameterTypes());
-    if (shared != null) {
-      return builder.makeCall(shared, converted);
+    if (calciteOperator != null) {
+      return builder.makeCall(calciteOperator, converted);
     }
     return switch (name) {
       case "positive" -> converted.get(0);
@@ -213,20 +213,20 @@ public final class CallBuilder {
       constants.add(describeArgument(branch) instanceof Literal literal ? literal.value() : null);
     }
     return TypeCoercion.branchType(types, constants)
-        .orElseThrow(() -> noCommonType(types, location));
+        .orElseThrow(() -> noCommonTypeError(types, location));
   }
 
   /** Returns the common type of a column of VALUES. */
   public DataType commonType(List<DataType> types, Location location) {
-    return TypeCoercion.commonType(types).orElseThrow(() -> noCommonType(types, location));
+    return TypeCoercion.commonType(types).orElseThrow(() -> noCommonTypeError(types, location));
   }
 
   /** Returns the common type of a column of UNION, INTERSECT or EXCEPT. */
   public DataType unionType(List<DataType> types, Location location) {
-    return TypeCoercion.unionType(types).orElseThrow(() -> noCommonType(types, location));
+    return TypeCoercion.unionType(types).orElseThrow(() -> noCommonTypeError(types, location));
   }
 
-  private static NyalaException noCommonType(List<DataType> types, Location location) {
+  private static NyalaException noCommonTypeError(List<DataType> types, Location location) {
     return SemanticErrors.at(
         ErrorCode.ARGUMENT_TYPE,
         location,
@@ -244,7 +244,7 @@ public final class CallBuilder {
       return converted;
     }
     RexNode number = converted.get(0);
-    RexNode isOther =
+    RexNode isNonNumericString =
         logical(
             true,
             List.of(
@@ -253,18 +253,18 @@ public final class CallBuilder {
     RexNode zero = builder.literal(0.0, DataType.DOUBLE);
     return List.of(
         builder.makeCall(
-            number.getType(), SqlStdOperatorTable.CASE, List.of(isOther, zero, number)));
+            number.getType(), SqlStdOperatorTable.CASE, List.of(isNonNumericString, zero, number)));
   }
 
   /**
    * Builds AND or OR. Operands that are calls of the same operator are merged into the new call,
    * because Calcite expects flat conditions.
    */
-  public RexNode logical(boolean and, List<RexNode> operands) {
+  public RexNode logical(boolean isAnd, List<RexNode> operands) {
     if (operands.size() == 1) {
       return operands.get(0);
     }
-    SqlKind kind = and ? SqlKind.AND : SqlKind.OR;
+    SqlKind kind = isAnd ? SqlKind.AND : SqlKind.OR;
     List<RexNode> flat = new ArrayList<>();
     for (RexNode operand : operands) {
       if (operand.isA(kind)) {
@@ -273,7 +273,7 @@ public final class CallBuilder {
         flat.add(operand);
       }
     }
-    return builder.makeCall(and ? SqlStdOperatorTable.AND : SqlStdOperatorTable.OR, flat);
+    return builder.makeCall(isAnd ? SqlStdOperatorTable.AND : SqlStdOperatorTable.OR, flat);
   }
 
   RexNode not(RexNode operand) {

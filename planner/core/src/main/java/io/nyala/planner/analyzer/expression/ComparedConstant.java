@@ -75,14 +75,14 @@ final class ComparedConstant {
     if (value instanceof Double number) {
       return Double.isFinite(number) ? Optional.of(BigDecimal.valueOf(number)) : Optional.empty();
     }
-    boolean decimal = column.kind() == TypeKind.DECIMAL;
-    String text = decimal ? ((String) value).strip() : (String) value;
+    boolean isDecimal = column.kind() == TypeKind.DECIMAL;
+    String text = isDecimal ? ((String) value).strip() : (String) value;
     Matcher matcher = NUMBER.matcher(text);
     if (text.length() > MAX_NUMBER_LENGTH || !matcher.matches()) {
       return Optional.empty();
     }
     String digits = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-    if (decimal && !digits.equals(text)) {
+    if (isDecimal && !digits.equals(text)) {
       return Optional.empty(); // Hive accepts no suffix for DECIMAL
     }
     try {

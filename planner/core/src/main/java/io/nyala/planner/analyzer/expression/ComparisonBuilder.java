@@ -152,17 +152,21 @@ final class ComparisonBuilder {
   }
 
   RexNode between(RexNode value, RexNode low, RexNode high, Location location) {
-    RexNode least = convertBound(value, low);
-    RexNode greatest = convertBound(value, high);
-    DataType type = commonType(List.of(value, least, greatest), location);
+    RexNode lowerBound = convertBound(value, low);
+    RexNode upperBound = convertBound(value, high);
+    DataType type = commonType(List.of(value, lowerBound, upperBound), location);
     RexNode converted = calls.convert(value, type);
     return calls.logical(
         true,
         List.of(
             builder.makeCall(
-                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL, converted, calls.convert(least, type)),
+                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL,
+                converted,
+                calls.convert(lowerBound, type)),
             builder.makeCall(
-                SqlStdOperatorTable.LESS_THAN_OR_EQUAL, converted, calls.convert(greatest, type))));
+                SqlStdOperatorTable.LESS_THAN_OR_EQUAL,
+                converted,
+                calls.convert(upperBound, type))));
   }
 
   /**
@@ -170,8 +174,8 @@ final class ComparisonBuilder {
    * blanks are ignored.
    */
   private RexNode convertBound(RexNode value, RexNode bound) {
-    boolean padded = CallBuilder.type(value).kind() == TypeKind.CHAR && isColumn(value);
-    return padded && CallBuilder.type(bound).kind() == TypeKind.STRING
+    boolean isCharColumn = CallBuilder.type(value).kind() == TypeKind.CHAR && isColumn(value);
+    return isCharColumn && CallBuilder.type(bound).kind() == TypeKind.STRING
         ? convertForComparison(value, bound).orElse(bound)
         : bound;
   }
@@ -187,17 +191,20 @@ final class ComparisonBuilder {
     for (RexNode element : elements) {
       (column ? convertForComparison(value, element) : Optional.of(element))
           .ifPresent(
-              kept ->
+              convertedElement ->
                   byType
                       .computeIfAbsent(
-                          commonType(List.of(value, kept), location), type -> new ArrayList<>())
-                      .add(kept));
+                          commonType(List.of(value, convertedElement), location),
+                          type -> new ArrayList<>())
+                      .add(convertedElement));
     }
     if (byType.isEmpty()) {
       return builder.literal(false, DataType.BOOLEAN);
     }
     List<RexNode> alternatives = new ArrayList<>();
-    byType.forEach((type, same) -> alternatives.addAll(equalsAnyOf(value, same, type)));
+    byType.forEach(
+        (type, sameTypeElements) ->
+            alternatives.addAll(equalsAnyOf(value, sameTypeElements, type)));
     return calls.logical(false, alternatives);
   }
 
@@ -265,13 +272,13 @@ final class ComparisonBuilder {
       return Optional.empty();
     }
     DataType common = type;
-    boolean fits =
+    boolean allLiteralsFit =
         values.stream()
             .allMatch(
                 value ->
                     !(value instanceof RexLiteral literal)
                         || literal.isNull()
                         || calls.convertLiteralExactly(literal, common).isPresent());
-    return fits ? Optional.of(common) : Optional.empty();
+    return allLiteralsFit ? Optional.of(common) : Optional.empty();
   }
 }

@@ -27,15 +27,15 @@ public final class ConstantEvaluator {
     }
     try {
       Optional<Object> converted = convert(expression, value, literal.type(), type);
-      return new Literal(type, converted.orElseThrow(() -> mismatch(expression, type)));
+      return new Literal(type, converted.orElseThrow(() -> conversionError(expression, type)));
     } catch (ArithmeticException | NumberFormatException e) {
-      NyalaException error = mismatch(expression, type);
+      NyalaException error = conversionError(expression, type);
       error.addSuppressed(e);
       throw error;
     }
   }
 
-  private static NyalaException mismatch(SqlExpression expression, DataType type) {
+  private static NyalaException conversionError(SqlExpression expression, DataType type) {
     return SemanticErrors.at(
         ErrorCode.SEMANTIC_ERROR,
         expression.location(),

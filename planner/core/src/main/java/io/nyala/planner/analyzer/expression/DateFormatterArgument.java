@@ -24,10 +24,10 @@ final class DateFormatterArgument {
   private final String style;
 
   DateFormatterArgument(AnalysisContext environment) {
-    boolean simple =
+    boolean usesSimpleDateFormat =
         environment.setting("hive.datetime.formatter", "DATETIME").equalsIgnoreCase("SIMPLE");
     this.style =
-        simple
+        usesSimpleDateFormat
             ? "simple"
             : environment
                 .setting("hive.datetime.formatter.resolver.style", "SMART")
@@ -56,11 +56,11 @@ final class DateFormatterArgument {
     if (!takesPattern || isDefault || style.equals("smart")) {
       return arguments;
     }
-    List<RexNode> complete = new ArrayList<>(arguments);
+    List<RexNode> extendedArguments = new ArrayList<>(arguments);
     if (arguments.size() == 1) {
-      complete.add(calls.literal(DEFAULT_PATTERN, DataType.STRING));
+      extendedArguments.add(calls.literal(DEFAULT_PATTERN, DataType.STRING));
     }
-    complete.add(calls.literal(style, DataType.STRING));
-    return complete;
+    extendedArguments.add(calls.literal(style, DataType.STRING));
+    return extendedArguments;
   }
 }

@@ -61,7 +61,7 @@ public final class ExpressionAnalyzer {
   private final SubqueryAnalyzer subqueries;
   private final ExpressionGrowth growth = new ExpressionGrowth();
   private final Set<ColumnUse> uses = new LinkedHashSet<>();
-  private final Map<Integer, SqlExpression.ColumnName> named = new HashMap<>();
+  private final Map<Integer, SqlExpression.ColumnName> columnNamesByField = new HashMap<>();
   private @Nullable AggregateCollector aggregates;
   private @Nullable WindowAnalyzer windows;
   private Aliases aliases = Aliases.NONE;
@@ -92,8 +92,8 @@ public final class ExpressionAnalyzer {
    * Configures this analyzer for the body of a macro. The given expander holds the enclosing
    * macros, so that it can detect recursion.
    */
-  ExpressionAnalyzer withMacros(MacroExpander inside) {
-    macros = inside;
+  ExpressionAnalyzer withMacros(MacroExpander bodyExpander) {
+    macros = bodyExpander;
     return this;
   }
 
@@ -127,7 +127,7 @@ public final class ExpressionAnalyzer {
    * field. Used in error messages.
    */
   public Map<Integer, SqlExpression.ColumnName> named() {
-    return named;
+    return columnNamesByField;
   }
 
   /**
@@ -278,9 +278,9 @@ public final class ExpressionAnalyzer {
     while (length > 1 && names.find(name.first(length), scope) == null) {
       length--;
     }
-    boolean known = length > 1 || names.find(name.first(1), scope) != null;
-    if (length == count || !known) {
-      return plainColumn(known ? name : name.first(Math.min(count, 3)), false);
+    boolean startsWithColumn = length > 1 || names.find(name.first(1), scope) != null;
+    if (length == count || !startsWithColumn) {
+      return plainColumn(startsWithColumn ? name : name.first(Math.min(count, 3)), false);
     }
     RexNode value = plainColumn(name.first(length), false);
     for (String field : name.parts().subList(length, count)) {
@@ -293,11 +293,11 @@ public final class ExpressionAnalyzer {
   /**
    * Resolves a column name that has no struct fields after it.
    *
-   * @param bare whether the text gives the column without a relation. In the definition of a new
-   *     view the relation's name is then added, because other relations may get a column of the
-   *     same name later
+   * @param isUnqualified whether the text gives the column without a relation. In the definition of
+   *     a new view the relation's name is then added, because other relations may get a column of
+   *     the same name later
    */
-  private RexNode plainColumn(SqlExpression.ColumnName name, boolean bare) {
+  private RexNode plainColumn(SqlExpression.ColumnName name, boolean isUnqualified) {
     if (groupsBySets() && name.parts().equals(List.of("grouping__id"))) {
       return aggregates.addGrouping(List.of());
     }
@@ -314,7 +314,7 @@ public final class ExpressionAnalyzer {
     NameResolver.Resolved resolved = names.resolve(name, scope);
     uses.addAll(resolved.field().uses());
     String relation = resolved.field().qualifier();
-    if (bare && !relation.isEmpty()) {
+    if (isUnqualified && !relation.isEmpty()) {
       environment.rewriteText(
           name.location(),
           TextReplacements.quote(relation) + "." + TextReplacements.quote(resolved.field().name()));
@@ -322,7 +322,7 @@ public final class ExpressionAnalyzer {
     if (resolved.scope() != scope) {
       return resolved.scope().correlated(resolved.field());
     }
-    named.put(resolved.field().index(), name);
+    columnNamesByField.put(resolved.field().index(), name);
     return scope.local(resolved.field());
   }
 
@@ -397,7 +397,7 @@ public final class ExpressionAnalyzer {
   /** Returns the columns to which {@code *} expands as the argument of a function. */
   private List<RexNode> expandStarArgument(SqlExpression.Call call) {
     List<SqlExpression> columns = new ArrayList<>();
-    List<String> spelledOut = new ArrayList<>();
+    List<String> quotedNames = new ArrayList<>();
     for (Field field : scope.fields()) {
       if (field.star()) {
         field.touch();
@@ -406,11 +406,11 @@ public final class ExpressionAnalyzer {
                 ? List.of(field.name())
                 : List.of(field.qualifier(), field.name());
         columns.add(new SqlExpression.ColumnName(Location.NONE, name));
-        spelledOut.add(String.join(".", name.stream().map(TextReplacements::quote).toList()));
+        quotedNames.add(String.join(".", name.stream().map(TextReplacements::quote).toList()));
       }
     }
     environment.rewriteText(
-        call.location(), call.name() + "(" + String.join(", ", spelledOut) + ")");
+        call.location(), call.name() + "(" + String.join(", ", quotedNames) + ")");
     return analyze(columns);
   }
 
@@ -452,8 +452,8 @@ public final class ExpressionAnalyzer {
   }
 
   private RexNode window(SqlExpression.OverCall call) {
-    WindowAnalyzer allowed = windows;
-    if (allowed == null) {
+    WindowAnalyzer windowAnalyzer = windows;
+    if (windowAnalyzer == null) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           call.location(),
@@ -461,7 +461,7 @@ public final class ExpressionAnalyzer {
               + call.call().name()
               + "'");
     }
-    return allowed.analyze(call);
+    return windowAnalyzer.analyze(call);
   }
 
   private RexNode aggregate(SqlExpression.Call call, FunctionDefinition definition) {
@@ -500,12 +500,12 @@ public final class ExpressionAnalyzer {
    */
   private List<RexNode> argumentsOfAggregate(
       SqlExpression.Call call, AggregateCollector collector) {
-    WindowAnalyzer outside = windows;
+    WindowAnalyzer enclosingWindows = windows;
     aggregates = null;
     windows = null;
     List<RexNode> arguments = analyze(call.arguments());
     aggregates = collector;
-    windows = outside;
+    windows = enclosingWindows;
     return arguments;
   }
 
@@ -586,13 +586,13 @@ public final class ExpressionAnalyzer {
             element.location(),
             "IN expects rows of " + row.fields().size() + " values");
       }
-      List<RexNode> equal = new ArrayList<>();
+      List<RexNode> fieldEqualities = new ArrayList<>();
       for (int i = 0; i < left.size(); i++) {
-        equal.add(
+        fieldEqualities.add(
             calls.call(
                 "=", List.of(left.get(i), analyze(right.fields().get(i))), element.location()));
       }
-      alternatives.add(calls.logical(true, equal));
+      alternatives.add(calls.logical(true, fieldEqualities));
     }
     return calls.logical(false, alternatives);
   }

@@ -13,19 +13,19 @@ import org.apache.calcite.rex.RexNode;
  */
 final class ExpressionGrowth {
   /** Number of nodes up to which an expression is always accepted. */
-  private static final long FREE_PARTS = 1_000_000;
+  private static final long ALWAYS_ACCEPTED_NODES = 1_000_000;
 
   /** Maximum number of nodes of a larger expression per node of its syntax tree. */
-  private static final long MAX_FACTOR = 100;
+  private static final long MAX_GROWTH_FACTOR = 100;
 
   /**
    * The size of an expression is cached from this number of nodes on. Smaller expressions are
    * counted again.
    */
-  private static final long REMEMBERED_PARTS = 16;
+  private static final long MIN_NODES_TO_CACHE_SIZE = 16;
 
   private final IdentityHashMap<RexNode, Long> sizes = new IdentityHashMap<>();
-  private long writtenParts;
+  private long sourceNodeCount;
 
   /**
    * Checks the size of the expression that one node of the syntax tree was translated to, and
@@ -34,31 +34,32 @@ final class ExpressionGrowth {
    * @throws NyalaException STATEMENT_TOO_LARGE
    */
   RexNode checked(RexNode expression) {
-    writtenParts++;
-    if (size(expression) > Math.max(FREE_PARTS, MAX_FACTOR * writtenParts)) {
+    sourceNodeCount++;
+    if (countNodes(expression)
+        > Math.max(ALWAYS_ACCEPTED_NODES, MAX_GROWTH_FACTOR * sourceNodeCount)) {
       throw new NyalaException(
           ErrorCode.STATEMENT_TOO_LARGE,
           "An expression has more than "
-              + FREE_PARTS
+              + ALWAYS_ACCEPTED_NODES
               + " parts after the operands of CASE, BETWEEN and NULLIF are repeated for each"
               + " comparison. Compute nested operands in a subquery");
     }
     return expression;
   }
 
-  private long size(RexNode expression) {
+  private long countNodes(RexNode expression) {
     if (!(expression instanceof RexCall call)) {
       return 1;
     }
-    Long known = sizes.get(call);
-    if (known != null) {
-      return known;
+    Long cachedSize = sizes.get(call);
+    if (cachedSize != null) {
+      return cachedSize;
     }
     long size = 1;
     for (RexNode operand : call.getOperands()) {
-      size += size(operand);
+      size += countNodes(operand);
     }
-    if (size >= REMEMBERED_PARTS) {
+    if (size >= MIN_NODES_TO_CACHE_SIZE) {
       sizes.put(call, size);
     }
     return size;

@@ -81,12 +81,14 @@ final class LiteralTypes {
       return doubleLiteral(text, negative);
     }
     if (text.indexOf('.') < 0) {
-      BigInteger whole = value.toBigIntegerExact();
-      if (whole.bitLength() < 32) {
-        return new Literal(DataType.INT, negative ? -whole.longValue() : whole.longValue());
+      BigInteger integerPart = value.toBigIntegerExact();
+      if (integerPart.bitLength() < 32) {
+        return new Literal(
+            DataType.INT, negative ? -integerPart.longValue() : integerPart.longValue());
       }
-      if (whole.bitLength() < 64) {
-        return new Literal(DataType.BIGINT, negative ? -whole.longValue() : whole.longValue());
+      if (integerPart.bitLength() < 64) {
+        return new Literal(
+            DataType.BIGINT, negative ? -integerPart.longValue() : integerPart.longValue());
       }
     }
     return decimalLiteral(value, negative);
@@ -124,8 +126,8 @@ final class LiteralTypes {
     while (from < end - 1 && text.charAt(from) == '0') {
       from++;
     }
-    int whole = end - from;
-    if (whole > DataType.MAX_DECIMAL_PRECISION) {
+    int integerPart = end - from;
+    if (integerPart > DataType.MAX_DECIMAL_PRECISION) {
       // Returns a short substitute that also has too many digits, so that the caller rejects it.
       return "1" + "0".repeat(DataType.MAX_DECIMAL_PRECISION);
     }
@@ -176,21 +178,21 @@ final class LiteralTypes {
                 Integer.parseInt(matcher.group(3)));
         return new Literal(DataType.DATE, date.toEpochDay());
       } catch (DateTimeException e) {
-        throw invalid(literal.location(), "date", literal.text(), e);
+        throw invalidLiteralError(literal.location(), "date", literal.text(), e);
       }
     }
-    throw invalid(literal.location(), "date", literal.text(), null);
+    throw invalidLiteralError(literal.location(), "date", literal.text(), null);
   }
 
   static Literal timestamp(SqlExpression.TimestampLiteral literal) {
     Matcher matcher = TIMESTAMP.matcher(literal.text().strip());
     if (!matcher.matches()) {
-      throw invalid(literal.location(), "timestamp", literal.text(), null);
+      throw invalidLiteralError(literal.location(), "timestamp", literal.text(), null);
     }
     try {
       Matcher date = DATE.matcher(matcher.group(1));
       if (!date.matches()) {
-        throw invalid(literal.location(), "timestamp", literal.text(), null);
+        throw invalidLiteralError(literal.location(), "timestamp", literal.text(), null);
       }
       LocalDateTime time =
           LocalDateTime.of(
@@ -205,7 +207,7 @@ final class LiteralTypes {
           new TimestampValue(
               time.toEpochSecond(ZoneOffset.UTC), fractionToNanos(matcher.group(5))));
     } catch (DateTimeException e) {
-      throw invalid(literal.location(), "timestamp", literal.text(), e);
+      throw invalidLiteralError(literal.location(), "timestamp", literal.text(), e);
     }
   }
 
@@ -245,7 +247,7 @@ final class LiteralTypes {
       case YEAR_TO_MONTH -> {
         Matcher matcher = YEAR_TO_MONTH.matcher(value);
         if (!matcher.matches() || groupAsInt(matcher, 3) > 11) {
-          throw invalid(location, "interval year to month", text, null);
+          throw invalidLiteralError(location, "interval year to month", text, null);
         }
         long months = groupAsInt(matcher, 2) * 12L + groupAsInt(matcher, 3);
         yield new Literal(
@@ -261,7 +263,7 @@ final class LiteralTypes {
             || groupAsInt(matcher, 3) > 23
             || groupAsInt(matcher, 4) > 59
             || groupAsInt(matcher, 5) > 59) {
-          throw invalid(location, "interval day to second", text, null);
+          throw invalidLiteralError(location, "interval day to second", text, null);
         }
         long seconds =
             groupAsInt(matcher, 2) * 86_400L
@@ -279,14 +281,14 @@ final class LiteralTypes {
       return new Literal(
           DataType.INTERVAL_YEAR_MONTH, (long) Math.multiplyExact(Integer.parseInt(text), factor));
     } catch (ArithmeticException | NumberFormatException e) {
-      throw invalid(location, "interval", text, e);
+      throw invalidLiteralError(location, "interval", text, e);
     }
   }
 
   private static Literal parseTimeInterval(Location location, String text, int factor) {
     Matcher matcher = SECONDS.matcher(text);
     if (!matcher.matches() || (factor > 1 && matcher.group(3) != null)) {
-      throw invalid(location, "interval", text, null);
+      throw invalidLiteralError(location, "interval", text, null);
     }
     long seconds = Long.parseLong(matcher.group(2)) * factor;
     return dayTimeInterval(
@@ -303,7 +305,7 @@ final class LiteralTypes {
     return new Literal(DataType.INTERVAL_DAY_TIME, value);
   }
 
-  private static NyalaException invalid(
+  private static NyalaException invalidLiteralError(
       Location location, String kind, String text, @Nullable Exception cause) {
     NyalaException error =
         SemanticErrors.at(

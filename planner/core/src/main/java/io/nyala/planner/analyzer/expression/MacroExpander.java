@@ -110,11 +110,12 @@ public final class MacroExpander {
   }
 
   private RexNode analyzeBody(Macro macro, Map<String, Aliases.Named> values) {
-    Set<String> inside = new HashSet<>(enclosingMacros);
-    inside.add(macro.name());
-    Scope nothing = new Scope(LogicalValues.createOneRow(environment.cluster()), List.of(), null);
-    return new ExpressionAnalyzer(environment, nothing)
-        .withMacros(new MacroExpander(environment, inside))
+    Set<String> macrosInExpansion = new HashSet<>(enclosingMacros);
+    macrosInExpansion.add(macro.name());
+    Scope emptyScope =
+        new Scope(LogicalValues.createOneRow(environment.cluster()), List.of(), null);
+    return new ExpressionAnalyzer(environment, emptyScope)
+        .withMacros(new MacroExpander(environment, macrosInExpansion))
         .withAliases(new Aliases(values, Aliases.Order.FIRST))
         .analyze(macro.body());
   }

@@ -79,16 +79,16 @@ final class SubqueryAnalyzer {
   }
 
   private static boolean hasAtMostOneRow(RelNode rel) {
-    RelNode below = rel;
-    while (below instanceof Project || below instanceof Filter || below instanceof Sort) {
-      if (below instanceof Sort sort
+    RelNode node = rel;
+    while (node instanceof Project || node instanceof Filter || node instanceof Sort) {
+      if (node instanceof Sort sort
           && sort.fetch instanceof RexLiteral limit
           && RexLiteral.numberValue(limit).longValue() <= 1) {
         return true;
       }
-      below = below.getInput(0);
+      node = node.getInput(0);
     }
-    return below instanceof Aggregate aggregate && aggregate.getGroupSet().isEmpty();
+    return node instanceof Aggregate aggregate && aggregate.getGroupSet().isEmpty();
   }
 
   private AnalyzedQuery analyzeSubquery(Query query) {
@@ -141,7 +141,7 @@ final class SubqueryAnalyzer {
   }
 
   private RexNode analyzeIn(SqlExpression value, Query query, Location location) {
-    ComparisonSides compared = compare(columns(value), query, true, location);
+    ComparisonSides compared = analyzeSides(columns(value), query, true, location);
     return RexSubQuery.in(compared.rel(), ImmutableList.copyOf(compared.left()));
   }
 
@@ -155,30 +155,32 @@ final class SubqueryAnalyzer {
    * number. The result is therefore true, or unknown if the query returns a NULL.
    */
   RexNode notIn(SqlExpression.InSubquery in) {
-    ComparisonSides compared = compare(columns(in.value()), in.query(), true, in.location());
-    RexNode found = RexSubQuery.in(compared.rel(), ImmutableList.copyOf(compared.left()));
+    ComparisonSides compared = analyzeSides(columns(in.value()), in.query(), true, in.location());
+    RexNode inSubquery = RexSubQuery.in(compared.rel(), ImmutableList.copyOf(compared.left()));
     RexNode value = compared.values().get(0);
     RexNode converted = compared.left().get(0);
     if (compared.left().size() > 1
         || !ComparisonBuilder.canBecomeNull(value, CallBuilder.type(converted))) {
-      return calls.not(found);
+      return calls.not(inSubquery);
     }
     RelNode rel = compared.rel();
-    RexNode empty = calls.comparisons().isNull(RexInputRef.of(0, rel.getRowType()));
-    RexNode open = RexSubQuery.exists(LogicalFilter.create(rel, empty));
+    RexNode isNullValue = calls.comparisons().isNull(RexInputRef.of(0, rel.getRowType()));
+    RexNode subqueryHasNull = RexSubQuery.exists(LogicalFilter.create(rel, isNullValue));
     return calls.not(
         calls.logical(
             true,
             List.of(
-                found,
+                inSubquery,
                 calls.logical(
-                    false, List.of(calls.comparisons().nullOrConverts(value, converted), open)))));
+                    false,
+                    List.of(
+                        calls.comparisons().nullOrConverts(value, converted), subqueryHasNull)))));
   }
 
   private RexNode analyzeQuantified(SqlExpression.QuantifiedComparison quantified) {
     String operator = quantified.all() ? negate(quantified.operator()) : quantified.operator();
     ComparisonSides compared =
-        compare(
+        analyzeSides(
             List.of(quantified.value()),
             quantified.query(),
             operator.equals("="),
@@ -222,12 +224,12 @@ final class SubqueryAnalyzer {
   /**
    * Analyses both sides of a comparison with a subquery.
    *
-   * @param equality whether the comparison is an equality. If so, rows of the subquery whose string
-   *     does not convert to the common type are removed, because they equal nothing and must not be
-   *     treated as NULL
+   * @param isEquality whether the comparison is an equality. If so, rows of the subquery whose
+   *     string does not convert to the common type are removed, because they equal nothing and must
+   *     not be treated as NULL
    */
-  private ComparisonSides compare(
-      List<SqlExpression> values, Query query, boolean equality, Location location) {
+  private ComparisonSides analyzeSides(
+      List<SqlExpression> values, Query query, boolean isEquality, Location location) {
     List<RexNode> left = expressions.analyze(values);
     AnalyzedQuery analyzed = analyzeSubquery(query);
     requireColumns(analyzed, left.size(), location);
@@ -235,7 +237,7 @@ final class SubqueryAnalyzer {
     List<RexNode> projected = new ArrayList<>();
     List<RexNode> conditions = new ArrayList<>();
     List<String> names = new ArrayList<>();
-    boolean same = true;
+    boolean typesUnchanged = true;
     for (int i = 0; i < left.size(); i++) {
       DataType right = analyzed.fields().get(i).type();
       DataType leftType = CallBuilder.type(left.get(i));
@@ -246,8 +248,8 @@ final class SubqueryAnalyzer {
       RexNode column = RexInputRef.of(i, analyzed.rel().getRowType());
       projected.add(calls.convert(column, type));
       names.add("_c" + i);
-      same &= RelTypes.toDataType(projected.get(i).getType()).equals(right);
-      if (equality && ComparisonBuilder.canBecomeNull(column, type)) {
+      typesUnchanged &= RelTypes.toDataType(projected.get(i).getType()).equals(right);
+      if (isEquality && ComparisonBuilder.canBecomeNull(column, type)) {
         conditions.add(calls.comparisons().nullOrConverts(column, projected.get(i)));
       }
     }
@@ -255,7 +257,7 @@ final class SubqueryAnalyzer {
     if (!conditions.isEmpty()) {
       rel = LogicalFilter.create(rel, calls.logical(true, conditions));
     }
-    if (!same) {
+    if (!typesUnchanged) {
       rel = LogicalProject.create(rel, List.of(), projected, names, Set.of());
     }
     return new ComparisonSides(left, converted, rel);

@@ -49,16 +49,16 @@ record TableFunctionPlan(
    * @param row the input expressions, followed by the fields that unnesting added
    */
   List<RexNode> columns(List<RexNode> row, CallBuilder calls) {
-    List<RexNode> behind = row.subList(inputExpressions.size(), row.size());
+    List<RexNode> unnestedFields = row.subList(inputExpressions.size(), row.size());
     return switch (columnSource) {
-      case ELEMENTS -> behind;
+      case ELEMENTS -> unnestedFields;
       case INPUT_EXPRESSIONS -> row.subList(1, inputExpressions.size());
       case FIELDS -> {
         List<RexNode> columns = new ArrayList<>();
-        StructType struct = (StructType) CallBuilder.type(behind.get(0));
+        StructType struct = (StructType) CallBuilder.type(unnestedFields.get(0));
         for (StructType.Field field : struct.fields()) {
           RexNode name = calls.literal(field.name(), DataType.STRING);
-          columns.add(calls.call(".", List.of(behind.get(0), name), Location.NONE));
+          columns.add(calls.call(".", List.of(unnestedFields.get(0), name), Location.NONE));
         }
         yield columns;
       }
@@ -83,11 +83,12 @@ record TableFunctionPlan(
             arguments, true, true, List.of("pos", "val"), ColumnSource.ELEMENTS);
       }
       case "inline" -> {
-        String rule = "Top level object must be an array but must be an array of structs: inline()";
-        requireSingleArgument(call, arguments, ArrayType.class, rule);
+        String message =
+            "Top level object must be an array but must be an array of structs: inline()";
+        requireSingleArgument(call, arguments, ArrayType.class, message);
         if (!(((ArrayType) CallBuilder.type(arguments.get(0))).element()
             instanceof StructType struct)) {
-          throw invalidCall(call, rule);
+          throw invalidCallError(call, message);
         }
         yield new TableFunctionPlan(
             arguments,
@@ -99,7 +100,7 @@ record TableFunctionPlan(
       case "stack" -> stack(call, arguments, calls);
       case "json_tuple", "parse_url_tuple" -> {
         if (arguments.size() < 2) {
-          throw invalidCall(call, call.name() + "() takes at least two arguments");
+          throw invalidCallError(call, call.name() + "() takes at least two arguments");
         }
         yield new TableFunctionPlan(
             List.of(calls.call(call.name(), arguments, call.location())),
@@ -129,27 +130,27 @@ record TableFunctionPlan(
     return names;
   }
 
-  private static NyalaException invalidCall(SqlExpression.Call call, String rule) {
-    return SemanticErrors.at(ErrorCode.SEMANTIC_ERROR, call.location(), rule);
+  private static NyalaException invalidCallError(SqlExpression.Call call, String message) {
+    return SemanticErrors.at(ErrorCode.SEMANTIC_ERROR, call.location(), message);
   }
 
   private static void requireSingleArgument(
       SqlExpression.Call call,
       List<RexNode> arguments,
       Class<? extends DataType> type,
-      String rule) {
+      String message) {
     if (arguments.size() != 1 || !type.isInstance(CallBuilder.type(arguments.get(0)))) {
-      throw invalidCall(call, rule);
+      throw invalidCallError(call, message);
     }
   }
 
   private static TableFunctionPlan explode(SqlExpression.Call call, List<RexNode> arguments) {
-    boolean map = arguments.size() == 1 && CallBuilder.type(arguments.get(0)) instanceof MapType;
-    if (!map) {
+    boolean isMap = arguments.size() == 1 && CallBuilder.type(arguments.get(0)) instanceof MapType;
+    if (!isMap) {
       requireSingleArgument(
           call, arguments, ArrayType.class, "explode() takes an array or a map as a parameter");
     }
-    List<String> names = map ? List.of("key", "value") : List.of("col");
+    List<String> names = isMap ? List.of("key", "value") : List.of("col");
     return new TableFunctionPlan(arguments, true, false, names, ColumnSource.ELEMENTS);
   }
 
@@ -159,14 +160,14 @@ record TableFunctionPlan(
    */
   private static TableFunctionPlan stack(
       SqlExpression.Call call, List<RexNode> arguments, CallBuilder calls) {
-    boolean counted =
+    boolean hasRowCount =
         arguments.size() > 1
             && arguments.get(0) instanceof RexLiteral count
             && !count.isNull()
             && CallBuilder.type(count).isInteger();
-    long rows = counted ? ((RexLiteral) arguments.get(0)).getValueAs(Long.class) : 0;
+    long rows = hasRowCount ? ((RexLiteral) arguments.get(0)).getValueAs(Long.class) : 0;
     if (rows < 1 || rows > Integer.MAX_VALUE) {
-      throw invalidCall(
+      throw invalidCallError(
           call,
           "The first argument to STACK() must be a constant integer (at least 1), then values");
     }
@@ -174,11 +175,11 @@ record TableFunctionPlan(
     int width = (int) ((values.size() + rows - 1) / rows);
     List<DataType> types = new ArrayList<>();
     for (int column = 0; column < width; column++) {
-      List<DataType> met = new ArrayList<>();
+      List<DataType> columnValueTypes = new ArrayList<>();
       for (int i = column; i < values.size(); i += width) {
-        met.add(CallBuilder.type(values.get(i)));
+        columnValueTypes.add(CallBuilder.type(values.get(i)));
       }
-      types.add(calls.commonType(met, call.location()));
+      types.add(calls.commonType(columnValueTypes, call.location()));
     }
     List<RexNode> structs = new ArrayList<>();
     for (int from = 0; from < values.size(); from += width) {
@@ -207,13 +208,13 @@ record TableFunctionPlan(
   private static TableFunctionPlan replicate(
       SqlExpression.Call call, List<RexNode> arguments, CallBuilder calls) {
     if (arguments.isEmpty() || !CallBuilder.type(arguments.get(0)).equals(DataType.BIGINT)) {
-      throw invalidCall(call, "The first argument to UDTFReplicateRows() must be a long");
+      throw invalidCallError(call, "The first argument to UDTFReplicateRows() must be a long");
     }
-    List<RexNode> carried = new ArrayList<>();
-    carried.add(calls.call(call.name(), arguments.subList(0, 1), call.location()));
-    carried.addAll(arguments);
+    List<RexNode> inputs = new ArrayList<>();
+    inputs.add(calls.call(call.name(), arguments.subList(0, 1), call.location()));
+    inputs.addAll(arguments);
     return new TableFunctionPlan(
-        Collections.unmodifiableList(carried),
+        Collections.unmodifiableList(inputs),
         true,
         false,
         numberedNames("col", arguments.size()),

@@ -151,7 +151,7 @@ public final class TableFunctions {
   /**
    * Returns the rows of a table function.
    *
-   * @param kept fields of the input to keep; they come before the function's columns
+   * @param keptFields fields of the input to keep; they come before the function's columns
    */
   private AnalyzedQuery buildRows(
       Scope input,
@@ -159,7 +159,7 @@ public final class TableFunctions {
       boolean keepsEmpty,
       String alias,
       List<Identifier> names,
-      List<Field> kept) {
+      List<Field> keptFields) {
     ExpressionAnalyzer analyzer = new ExpressionAnalyzer(environment, input);
     List<RexNode> values = analyzer.analyze(call.arguments());
     UserFunctionAnalyzer functions = new UserFunctionAnalyzer(environment);
@@ -169,7 +169,7 @@ public final class TableFunctions {
             .map(function -> functions.planTableFunction(function, call, values))
             .orElseGet(() -> TableFunctionPlan.of(call, values, analyzer.calls()));
     analyzer.markUsed();
-    int width = kept.isEmpty() ? 0 : input.rel().getRowType().getFieldCount();
+    int width = keptFields.isEmpty() ? 0 : input.rel().getRowType().getFieldCount();
     List<RexNode> row = new ArrayList<>();
     for (int i = 0; i < width; i++) {
       row.add(RexInputRef.of(i, input.rel().getRowType()));
@@ -179,18 +179,18 @@ public final class TableFunctions {
     if (arguments.unnested()) {
       rel = Unnest.create(rel, width, keepsEmpty, arguments.numbered());
     }
-    List<RexNode> carried = new ArrayList<>();
+    List<RexNode> functionInputs = new ArrayList<>();
     for (int i = width; i < rel.getRowType().getFieldCount(); i++) {
-      carried.add(RexInputRef.of(i, rel.getRowType()));
+      functionInputs.add(RexInputRef.of(i, rel.getRowType()));
     }
-    List<RexNode> generated = arguments.columns(carried, analyzer.calls());
+    List<RexNode> generated = arguments.columns(functionInputs, analyzer.calls());
     requireNames(names, generated.size(), call.location());
     List<RexNode> output = new ArrayList<>();
     for (int i = 0; i < width; i++) {
       output.add(RexInputRef.of(i, rel.getRowType()));
     }
     output.addAll(generated);
-    List<Field> fields = new ArrayList<>(kept);
+    List<Field> fields = new ArrayList<>(keptFields);
     for (int i = 0; i < generated.size(); i++) {
       String name = names.isEmpty() ? arguments.names().get(i) : names.get(i).name();
       DataType type = RelTypes.toDataType(generated.get(i).getType());

@@ -74,9 +74,9 @@ final class UserFunctionAnalyzer {
     }
     String database = dot < 0 ? environment.database() : call.name().substring(0, dot);
     String name = call.name().substring(dot + 1);
-    boolean known = environment.accesses().requireFunction(database, name, dot >= 0);
+    boolean mayLookUp = environment.accesses().requireFunction(database, name, dot >= 0);
     Optional<UserFunction> function =
-        known ? functions.permanent(database, name) : Optional.empty();
+        mayLookUp ? functions.permanent(database, name) : Optional.empty();
     if (function.isPresent() && dot < 0) {
       Location start = call.location();
       environment.rewriteText(
@@ -127,14 +127,15 @@ final class UserFunctionAnalyzer {
     Signature signature = signature(function, call, arguments);
     UserFunctionKind kind =
         call.distinct() ? UserFunctionKind.DISTINCT_AGGREGATE : UserFunctionKind.AGGREGATE;
-    RexNode theOne = onlyNonNullValue(buildCall(function, kind, signature, arguments), collector);
+    RexNode groupResult =
+        onlyNonNullValue(buildCall(function, kind, signature, arguments), collector);
     if (collector.hasKeys() && !collector.hasGroupingSets()) {
-      return theOne;
+      return groupResult;
     }
     HiveRexBuilder builder = environment.rexBuilder();
-    List<RexNode> none = new ArrayList<>();
+    List<RexNode> emptyGroupArguments = new ArrayList<>();
     for (RexNode argument : arguments) {
-      none.add(
+      emptyGroupArguments.add(
           argument instanceof RexLiteral
               ? argument
               : builder.literal(null, CallBuilder.type(argument)));
@@ -147,23 +148,23 @@ final class UserFunctionAnalyzer {
                 SqlStdOperatorTable.EQUALS,
                 collector.add(builtInAggregate("count", List.of())),
                 builder.literal(new Literal(DataType.BIGINT, 0L))),
-            buildCall(function, UserFunctionKind.EMPTY_AGGREGATE, signature, none),
-            theOne));
+            buildCall(function, UserFunctionKind.EMPTY_AGGREGATE, signature, emptyGroupArguments),
+            groupResult));
   }
 
   /**
    * Returns the only non-NULL value of a group. Uses MAX for primitive types. Nested types have no
    * order, so their value is collected in a list whose first element is returned.
    */
-  private RexNode onlyNonNullValue(RexNode atRows, AggregateCollector collector) {
-    if (!CallBuilder.type(atRows).isNested()) {
-      return collector.add(builtInAggregate("max", List.of(atRows)));
+  private RexNode onlyNonNullValue(RexNode perRowValue, AggregateCollector collector) {
+    if (!CallBuilder.type(perRowValue).isNested()) {
+      return collector.add(builtInAggregate("max", List.of(perRowValue)));
     }
     CallBuilder calls = new CallBuilder(environment);
     return calls.call(
         "index",
         List.of(
-            collector.add(builtInAggregate("collect_list", List.of(atRows))),
+            collector.add(builtInAggregate("collect_list", List.of(perRowValue))),
             calls.literal(0L, DataType.INT)),
         Location.NONE);
   }

@@ -49,7 +49,7 @@ public final class WindowAnalyzer {
    * Aggregate functions that support DISTINCT in a window. Their result does not depend on which of
    * several equal values is kept.
    */
-  private static final Set<String> DISTINCT =
+  private static final Set<String> FUNCTIONS_SUPPORTING_DISTINCT =
       Set.of(
           "count",
           "sum",
@@ -110,7 +110,7 @@ public final class WindowAnalyzer {
 
   RexNode analyze(OverCall written) {
     SqlExpression.Call call = written.call();
-    if (call.distinct() && !DISTINCT.contains(call.name())) {
+    if (call.distinct() && !FUNCTIONS_SUPPORTING_DISTINCT.contains(call.name())) {
       throw SemanticErrors.notSupported(
           call.location(),
           "DISTINCT in the window function "
@@ -161,14 +161,14 @@ public final class WindowAnalyzer {
       return window;
     }
     String name = window.base().get();
-    Window named = definitions.get(name);
-    if (named == null || named.base().filter(name::equals).isPresent()) {
+    Window baseDefinition = definitions.get(name);
+    if (baseDefinition == null || baseDefinition.base().filter(name::equals).isPresent()) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           window.location(),
           "Window Specification '" + name + "' is not defined");
     }
-    Window base = resolveBaseWindow(named);
+    Window base = resolveBaseWindow(baseDefinition);
     return new Window(
         window.location(),
         Optional.empty(),
@@ -189,15 +189,15 @@ public final class WindowAnalyzer {
 
   private RexNode buildRankingCall(
       SqlExpression.Call call, List<RexNode> arguments, AnalyzedWindow spec) {
-    boolean tiles = call.name().equals("ntile");
-    requireArgumentCount(call, arguments, tiles ? 1 : 0, tiles ? 1 : 0);
-    if (tiles
+    boolean isNtile = call.name().equals("ntile");
+    requireArgumentCount(call, arguments, isNtile ? 1 : 0, isNtile ? 1 : 0);
+    if (isNtile
         && requireWholeNumber(arguments.get(0), "The argument of NTILE", call.location()) == 0) {
       throw SemanticErrors.at(
           ErrorCode.ARGUMENT_TYPE, call.location(), "The argument of NTILE must be at least 1");
     }
-    boolean share = call.name().equals("percent_rank") || call.name().equals("cume_dist");
-    DataType type = share ? DataType.DOUBLE : DataType.INT;
+    boolean returnsFraction = call.name().equals("percent_rank") || call.name().equals("cume_dist");
+    DataType type = returnsFraction ? DataType.DOUBLE : DataType.INT;
     return buildOver(
         new NyalaWindowFunction(call.name(), type), type, arguments, spec, false, false, false);
   }
@@ -222,13 +222,14 @@ public final class WindowAnalyzer {
         distance,
         "The second argument of " + call.name().toUpperCase(Locale.ROOT),
         call.location());
-    RexNode found = buildOver(function, type, List.of(value, distance), spec, false, false, false);
+    RexNode offsetValue =
+        buildOver(function, type, List.of(value, distance), spec, false, false, false);
     if (arguments.size() < 3) {
-      return found;
+      return offsetValue;
     }
     // The default applies only if there is no row at the offset, not if that row's value is NULL.
     // LAG or LEAD of the constant TRUE is NULL exactly if the row is missing.
-    RexNode exists =
+    RexNode rowExistsMarker =
         buildOver(
             new NyalaWindowFunction(call.name(), DataType.BOOLEAN),
             DataType.BOOLEAN,
@@ -241,9 +242,9 @@ public final class WindowAnalyzer {
         RelTypes.nullable(builder.getTypeFactory(), type),
         SqlStdOperatorTable.CASE,
         List.of(
-            builder.makeCall(SqlStdOperatorTable.IS_NULL, exists),
+            builder.makeCall(SqlStdOperatorTable.IS_NULL, rowExistsMarker),
             calls.convert(arguments.get(2), type),
-            found));
+            offsetValue));
   }
 
   private RexNode buildAggregateCall(
@@ -270,8 +271,8 @@ public final class WindowAnalyzer {
   }
 
   private static void requireArgumentCount(
-      SqlExpression.Call call, List<RexNode> arguments, int least, int most) {
-    if (call.star() || arguments.size() < least || arguments.size() > most) {
+      SqlExpression.Call call, List<RexNode> arguments, int minCount, int maxCount) {
+    if (call.star() || arguments.size() < minCount || arguments.size() > maxCount) {
       throw SemanticErrors.at(
           ErrorCode.ARGUMENT_COUNT,
           call.location(),
@@ -282,9 +283,9 @@ public final class WindowAnalyzer {
   /**
    * Returns the value of a constant that must be a whole number and not negative.
    *
-   * @param what the subject of the error message, such as {@code The argument of NTILE}
+   * @param subject the subject of the error message, such as {@code The argument of NTILE}
    */
-  private static long requireWholeNumber(RexNode node, String what, Location location) {
+  private static long requireWholeNumber(RexNode node, String subject, Location location) {
     BigDecimal number =
         node instanceof RexLiteral literal && CallBuilder.type(node).isInteger()
             ? literal.getValueAs(BigDecimal.class)
@@ -293,7 +294,7 @@ public final class WindowAnalyzer {
       throw SemanticErrors.at(
           ErrorCode.ARGUMENT_TYPE,
           location,
-          what + " must be a constant whole number that is not negative");
+          subject + " must be a constant whole number that is not negative");
     }
     return number.longValueExact();
   }
@@ -311,7 +312,7 @@ public final class WindowAnalyzer {
   }
 
   /**
-   * @param framed whether the function uses the window's frame
+   * @param usesFrame whether the function uses the window's frame
    */
   private RexNode buildOver(
       SqlAggFunction function,
@@ -320,17 +321,17 @@ public final class WindowAnalyzer {
       AnalyzedWindow spec,
       boolean ignoreNulls,
       boolean distinct,
-      boolean framed) {
+      boolean usesFrame) {
     RexWindowBound start = RexWindowBounds.UNBOUNDED_PRECEDING;
     RexWindowBound end = RexWindowBounds.UNBOUNDED_FOLLOWING;
     boolean rows = false;
-    if (framed && spec.window().bounds().isPresent()) {
+    if (usesFrame && spec.window().bounds().isPresent()) {
       WindowBounds bounds = spec.window().bounds().get();
       rows = !bounds.range();
       requireOrderedBounds(bounds);
       start = bound(bounds, bounds.start(), spec);
       end = bound(bounds, bounds.end(), spec);
-    } else if (framed && !spec.order().isEmpty()) {
+    } else if (usesFrame && !spec.order().isEmpty()) {
       end = RexWindowBounds.CURRENT_ROW;
     }
     return builder.makeOver(
@@ -349,11 +350,11 @@ public final class WindowAnalyzer {
   }
 
   private static void requireOrderedBounds(WindowBounds bounds) {
-    boolean wrong =
+    boolean isInvalid =
         bounds.start().kind() == BoundKind.UNBOUNDED_FOLLOWING
             || bounds.end().kind() == BoundKind.UNBOUNDED_PRECEDING
             || bounds.start().kind().compareTo(bounds.end().kind()) > 0;
-    if (wrong) {
+    if (isInvalid) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           bounds.location(),

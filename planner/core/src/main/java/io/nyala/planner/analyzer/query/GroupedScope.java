@@ -89,15 +89,15 @@ final class GroupedScope {
   }
 
   private RelNode buildAggregate() {
-    IndexedList<RexNode> places = new IndexedList<>();
-    RexNode[] ordered = new RexNode[keyPositions.size()];
-    keyPositions.forEach((key, position) -> ordered[position] = key);
-    List.of(ordered).forEach(places::append);
+    IndexedList<RexNode> projectedColumns = new IndexedList<>();
+    RexNode[] keysInOrder = new RexNode[keyPositions.size()];
+    keyPositions.forEach((key, position) -> keysInOrder[position] = key);
+    List.of(keysInOrder).forEach(projectedColumns::append);
     List<List<Integer>> arguments = new ArrayList<>();
     for (AggregateCollector.Call call : calls.calls()) {
-      arguments.add(call.arguments().stream().map(places::place).toList());
+      arguments.add(call.arguments().stream().map(projectedColumns::place).toList());
     }
-    List<RexNode> columns = places.values();
+    List<RexNode> columns = projectedColumns.values();
     RelNode input;
     if (groupingExpansion == null) {
       input =
@@ -108,24 +108,24 @@ final class GroupedScope {
       input = expandGroupingSets(groupingExpansion, columns);
       arguments.replaceAll(list -> list.stream().map(i -> i + keyPositions.size() + 1).toList());
     }
-    int grouped = firstCallPosition();
+    int groupKeyCount = firstCallPosition();
     List<AggregateCall> aggregates = new ArrayList<>();
     for (int i = 0; i < arguments.size(); i++) {
       AggregateCollector.Call call = calls.calls().get(i);
       aggregates.add(
           AggregateBuilder.call(
               input,
-              grouped,
+              groupKeyCount,
               NyalaAggregate.operator(call.function(), origin),
               call.distinct(),
               arguments.get(i),
               "a" + i));
     }
-    if (aggregates.isEmpty() && grouped == 0) {
+    if (aggregates.isEmpty() && groupKeyCount == 0) {
       aggregates.add(
           AggregateBuilder.call(input, 0, SqlStdOperatorTable.COUNT, false, List.of(), "a0"));
     }
-    RelNode rows = AggregateBuilder.of(input, grouped, aggregates);
+    RelNode rows = AggregateBuilder.of(input, groupKeyCount, aggregates);
     return groupingExpansion == null ? rows : groupingExpansion.withGrandTotal(rows);
   }
 
@@ -135,38 +135,44 @@ final class GroupedScope {
    * therefore computed after the rows are copied, and only their arguments before.
    */
   private RelNode expandGroupingSets(GroupingExpansion expansion, List<RexNode> columns) {
-    List<RexNode> below = new ArrayList<>(columns.subList(0, keyPositions.size()));
-    List<RexNode> above = new ArrayList<>();
-    int first = keyPositions.size() + 1;
+    List<RexNode> columnsBeforeCopy = new ArrayList<>(columns.subList(0, keyPositions.size()));
+    List<RexNode> columnsAfterCopy = new ArrayList<>();
+    int firstColumnPosition = keyPositions.size() + 1;
     for (RexNode column : columns) {
       if (UserSqlFunction.isAggregate(column)) {
         List<RexNode> operands = new ArrayList<>();
         for (RexNode operand : ((RexCall) column).getOperands()) {
           boolean constant = operand instanceof RexLiteral;
           operands.add(
-              constant ? operand : new RexInputRef(first + below.size(), operand.getType()));
+              constant
+                  ? operand
+                  : new RexInputRef(
+                      firstColumnPosition + columnsBeforeCopy.size(), operand.getType()));
           if (!constant) {
-            below.add(operand);
+            columnsBeforeCopy.add(operand);
           }
         }
-        above.add(((RexCall) column).clone(column.getType(), operands));
-      } else if (above.size() < keyPositions.size()) {
-        above.add(new RexInputRef(first + above.size(), column.getType()));
+        columnsAfterCopy.add(((RexCall) column).clone(column.getType(), operands));
+      } else if (columnsAfterCopy.size() < keyPositions.size()) {
+        columnsAfterCopy.add(
+            new RexInputRef(firstColumnPosition + columnsAfterCopy.size(), column.getType()));
       } else {
-        above.add(new RexInputRef(first + below.size(), column.getType()));
-        below.add(column);
+        columnsAfterCopy.add(
+            new RexInputRef(firstColumnPosition + columnsBeforeCopy.size(), column.getType()));
+        columnsBeforeCopy.add(column);
       }
     }
     RelNode copies =
-        expansion.expand(Projection.of(ungroupedScope.rel(), below, ungroupedScope.variables()));
+        expansion.expand(
+            Projection.of(ungroupedScope.rel(), columnsBeforeCopy, ungroupedScope.variables()));
     if (columns.stream().noneMatch(UserSqlFunction::isAggregate)) {
       return copies;
     }
     List<RexNode> all = new ArrayList<>();
-    for (int i = 0; i < first; i++) {
+    for (int i = 0; i < firstColumnPosition; i++) {
       all.add(RexInputRef.of(i, copies.getRowType()));
     }
-    all.addAll(above);
+    all.addAll(columnsAfterCopy);
     return Projection.of(copies, all);
   }
 

@@ -144,9 +144,9 @@ final class GroupingExpansion {
     HiveRexBuilder builder = RelClusters.rexBuilder(grouped.getCluster());
     List<AggregateCall> calls =
         grouped instanceof Aggregate aggregate ? aggregate.getAggCallList() : List.of();
-    List<AggregateCall> ofNothing =
+    List<AggregateCall> nonNullOnEmptyCalls =
         calls.stream().filter(call -> NOT_NULL_WITHOUT_ROWS.contains(name(call))).toList();
-    RelNode total = emptyInputTotal(grouped, ofNothing);
+    RelNode total = emptyInputTotal(grouped, nonNullOnEmptyCalls);
     int fields = grouped.getRowType().getFieldCount();
     RexNode sameSet =
         builder.makeCall(
@@ -158,11 +158,13 @@ final class GroupingExpansion {
     List<RexNode> columns = new ArrayList<>();
     for (int i = 0; i < fields; i++) {
       RexNode column = RexInputRef.of(i, joined.getRowType());
-      int found =
-          i > keyCount && !calls.isEmpty() ? ofNothing.indexOf(calls.get(i - keyCount - 1)) : -1;
-      if (i == keyCount || found >= 0) {
-        RexNode other = RexInputRef.of(fields + 1 + found, joined.getRowType());
-        columns.add(builder.makeCall(SqlStdOperatorTable.COALESCE, column, other));
+      int totalIndex =
+          i > keyCount && !calls.isEmpty()
+              ? nonNullOnEmptyCalls.indexOf(calls.get(i - keyCount - 1))
+              : -1;
+      if (i == keyCount || totalIndex >= 0) {
+        RexNode totalColumn = RexInputRef.of(fields + 1 + totalIndex, joined.getRowType());
+        columns.add(builder.makeCall(SqlStdOperatorTable.COALESCE, column, totalColumn));
       } else if (i > keyCount
           && !calls.isEmpty()
           && name(calls.get(i - keyCount - 1)).equals("count")) {
@@ -178,18 +180,18 @@ final class GroupingExpansion {
   /** Returns a single row: the id of the empty set, then the results of the calls over no rows. */
   private RelNode emptyInputTotal(RelNode grouped, List<AggregateCall> calls) {
     HiveRexBuilder builder = RelClusters.rexBuilder(grouped.getCluster());
-    RexLiteral all = (RexLiteral) builder.literal(groupingId(List.of()), DataType.BIGINT);
+    RexLiteral emptySetId = (RexLiteral) builder.literal(groupingId(List.of()), DataType.BIGINT);
     if (calls.isEmpty()) {
       RelDataTypeFactory.Builder type = builder.getTypeFactory().builder();
       type.add("all", RelTypes.toRel(builder.getTypeFactory(), DataType.BIGINT));
       return LogicalValues.create(
-          grouped.getCluster(), type.build(), ImmutableList.of(ImmutableList.of(all)));
+          grouped.getCluster(), type.build(), ImmutableList.of(ImmutableList.of(emptySetId)));
     }
-    RelNode nothing =
+    RelNode emptyInput =
         LogicalValues.createEmpty(grouped.getCluster(), grouped.getInput(0).getRowType());
-    RelNode row = LogicalAggregate.create(nothing, List.of(), ImmutableBitSet.of(), null, calls);
+    RelNode row = LogicalAggregate.create(emptyInput, List.of(), ImmutableBitSet.of(), null, calls);
     List<RexNode> columns = new ArrayList<>();
-    columns.add(all);
+    columns.add(emptySetId);
     for (int i = 0; i < calls.size(); i++) {
       columns.add(RexInputRef.of(i, row.getRowType()));
     }

@@ -73,17 +73,23 @@ final class JoinSubqueries {
   }
 
   private RelNode buildInnerJoin(RexNode condition) {
-    List<RexNode> joining = new ArrayList<>();
-    List<RexNode> filtering = new ArrayList<>();
+    List<RexNode> joinConjuncts = new ArrayList<>();
+    List<RexNode> subqueryConjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(condition)) {
-      (RexUtil.SubQueryFinder.find(conjunct) == null ? joining : filtering).add(conjunct);
+      (RexUtil.SubQueryFinder.find(conjunct) == null ? joinConjuncts : subqueryConjuncts)
+          .add(conjunct);
     }
     RelNode join =
         LogicalJoin.create(
-            left, right, List.of(), RexUtil.composeConjunction(builder, joining), Set.of(), type);
+            left,
+            right,
+            List.of(),
+            RexUtil.composeConjunction(builder, joinConjuncts),
+            Set.of(),
+            type);
     return LogicalFilter.create(
         join,
-        RexUtil.composeConjunction(builder, filtering),
+        RexUtil.composeConjunction(builder, subqueryConjuncts),
         com.google.common.collect.ImmutableSet.copyOf(scope.variables()));
   }
 
@@ -98,34 +104,36 @@ final class JoinSubqueries {
             new RexShuttle() {
               @Override
               public RexNode visitSubQuery(RexSubQuery subQuery) {
-                ImmutableBitSet read = referencedFields(subQuery);
-                boolean onLeft = read.isEmpty() || read.length() <= leftCount;
-                if (!onLeft && read.nextSetBit(0) < leftCount) {
+                ImmutableBitSet usedFields = referencedFields(subQuery);
+                boolean onLeft = usedFields.isEmpty() || usedFields.length() <= leftCount;
+                if (!onLeft && usedFields.nextSetBit(0) < leftCount) {
                   throw SemanticErrors.notSupported(
                       location,
                       "a subquery in the ON clause of this join that refers to both sides. Move it"
                           + " to the WHERE clause");
                 }
                 int total = leftCount + right.getRowType().getFieldCount();
-                int place = (onLeft ? leftSide : rightSide).add(subQuery);
+                int computedColumnIndex = (onLeft ? leftSide : rightSide).add(subQuery);
                 return new RexInputRef(
-                    onLeft ? total + 2 * place : total + 2 * place + 1, subQuery.getType());
+                    onLeft ? total + 2 * computedColumnIndex : total + 2 * computedColumnIndex + 1,
+                    subQuery.getType());
               }
             });
     RelNode newLeft = leftSide.rel();
     RelNode newRight = rightSide.rel();
     RexNode moved = replaced.accept(new SubqueryPlacement(newLeft, newRight));
     RelNode join = LogicalJoin.create(newLeft, newRight, List.of(), moved, Set.of(), type);
-    List<RexNode> kept = new ArrayList<>();
+    List<RexNode> outputColumns = new ArrayList<>();
     for (int i = 0; i < leftCount; i++) {
-      kept.add(RexInputRef.of(i, join.getRowType()));
+      outputColumns.add(RexInputRef.of(i, join.getRowType()));
     }
     if (type.projectsRight()) {
       for (int i = 0; i < right.getRowType().getFieldCount(); i++) {
-        kept.add(RexInputRef.of(newLeft.getRowType().getFieldCount() + i, join.getRowType()));
+        outputColumns.add(
+            RexInputRef.of(newLeft.getRowType().getFieldCount() + i, join.getRowType()));
       }
     }
-    return Projection.of(join, kept);
+    return Projection.of(join, outputColumns);
   }
 
   /**
@@ -191,7 +199,7 @@ final class JoinSubqueries {
 
   /** Applies a rewrite to all expressions of a tree, including those of its subqueries. */
   private static RelNode rewriteExpressions(RelNode rel, RexShuttle rewrite) {
-    RexShuttle deep =
+    RexShuttle recursiveRewrite =
         new RexShuttle() {
           @Override
           public RexNode visitSubQuery(RexSubQuery subQuery) {
@@ -209,7 +217,7 @@ final class JoinSubqueries {
         new RelHomogeneousShuttle() {
           @Override
           public RelNode visit(RelNode other) {
-            return super.visit(other).accept(deep);
+            return super.visit(other).accept(recursiveRewrite);
           }
         });
   }

@@ -50,7 +50,7 @@ public final class RelationAnalyzer {
 
   public AnalyzedQuery analyze(Relation relation) {
     if (relation instanceof Relation.TableReference table) {
-      return table(table);
+      return analyzeTable(table);
     }
     if (relation instanceof Relation.Derived derived) {
       AnalyzedQuery query = environment.analyze(derived.query(), outer);
@@ -62,7 +62,7 @@ public final class RelationAnalyzer {
     return join((Relation.Join) relation);
   }
 
-  private AnalyzedQuery table(Relation.TableReference table) {
+  private AnalyzedQuery analyzeTable(Relation.TableReference table) {
     Optional<AnalysisContext.CommonQuery> common =
         table.name().database().isEmpty()
             ? environment.commonTable(table.name().table())
@@ -121,8 +121,8 @@ public final class RelationAnalyzer {
     int offset = left.rel().getRowType().getFieldCount();
     right.fields().forEach(field -> fields.add(field.shifted(offset)));
     // the condition reads the fields of both sides, even if the join returns only one of them
-    RelNode both = createJoin(left, right, trueCondition(), JoinRelType.INNER);
-    Scope scope = new Scope(both, fields, outer);
+    RelNode crossJoin = createJoin(left, right, trueCondition(), JoinRelType.INNER);
+    Scope scope = new Scope(crossJoin, fields, outer);
     if (join.condition() instanceof JoinCondition.Using using) {
       return joinUsing(join, left, right, scope, using.columns());
     }
@@ -204,8 +204,8 @@ public final class RelationAnalyzer {
     Scope leftScope = new Scope(left.rel(), left.fields(), null);
     Scope rightScope = new Scope(right.rel(), right.fields(), null);
     for (Identifier column : columns) {
-      Field leftKey = key(leftScope, column);
-      Field rightKey = key(rightScope, column).shifted(offset);
+      Field leftKey = resolveUsingColumn(leftScope, column);
+      Field rightKey = resolveUsingColumn(rightScope, column).shifted(offset);
       leftKey.uses().forEach(ColumnUse::markUsed);
       rightKey.uses().forEach(ColumnUse::markUsed);
       leftKeys.add(leftKey);
@@ -220,7 +220,7 @@ public final class RelationAnalyzer {
     return mergeUsingColumns(join.type(), rel, scope, columns, leftKeys, rightKeys, calls);
   }
 
-  private Field key(Scope side, Identifier column) {
+  private Field resolveUsingColumn(Scope side, Identifier column) {
     ColumnName name = new ColumnName(column.location(), List.of(column.name()));
     return new NameResolver(environment.accesses()).resolve(name, side).field();
   }

@@ -47,8 +47,9 @@ final class RowOrderAnalyzer {
       return new AnalyzedQuery(
           sortAndLimit(rows.rel(), List.of(), resultOrder.limit()), rows.fields());
     }
-    List<Field> named = rows.fields().stream().map(RowOrderAnalyzer::unqualified).toList();
-    Scope scope = new Scope(rows.rel(), named, null);
+    List<Field> unqualifiedFields =
+        rows.fields().stream().map(RowOrderAnalyzer::unqualified).toList();
+    Scope scope = new Scope(rows.rel(), unqualifiedFields, null);
     List<RexNode> keys = new ArrayList<>();
     for (int i = 0; i < expressions.size(); i++) {
       OptionalInt ordinal = sortOrdinal(resultOrder, i, rows.fields().size());
@@ -102,14 +103,14 @@ final class RowOrderAnalyzer {
       List<RexNode> keys,
       ResultOrder resultOrder,
       Scope scope) {
-    IndexedList<RexNode> all = new IndexedList<>();
-    columns.forEach(all::append);
-    List<Integer> positions = keys.stream().map(all::place).toList();
+    IndexedList<RexNode> columnsAndKeys = new IndexedList<>();
+    columns.forEach(columnsAndKeys::append);
+    List<Integer> positions = keys.stream().map(columnsAndKeys::place).toList();
     List<RelFieldCollation> collations = new ArrayList<>();
     for (int i = 0; i < resultOrder.sortBy().size(); i++) {
       collations.add(collation(positions.get(i), resultOrder.sortBy().get(i)));
     }
-    RelNode projected = Projection.of(input, all.values(), scope.variables());
+    RelNode projected = Projection.of(input, columnsAndKeys.values(), scope.variables());
     RelNode sorted =
         resultOrder.perTask()
             ? DistributeAndSort.create(
@@ -117,14 +118,14 @@ final class RowOrderAnalyzer {
                 positions.subList(collations.size(), positions.size()),
                 RelCollations.of(collations))
             : sortAndLimit(projected, collations, resultOrder.limit());
-    if (all.size() == columns.size()) {
+    if (columnsAndKeys.size() == columns.size()) {
       return sorted;
     }
-    List<RexNode> kept = new ArrayList<>();
+    List<RexNode> outputColumns = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
-      kept.add(RexInputRef.of(i, sorted.getRowType()));
+      outputColumns.add(RexInputRef.of(i, sorted.getRowType()));
     }
-    return Projection.of(sorted, kept);
+    return Projection.of(sorted, outputColumns);
   }
 
   private static RelFieldCollation collation(int position, Query.SortItem item) {

@@ -87,19 +87,20 @@ final class SelectAnalyzer {
     AggregateCollector aggregates =
         new AggregateCollector(
             scope.rel(), !select.groupBy().isEmpty(), !select.groupingSets().isEmpty());
-    Map<Integer, SqlExpression.ColumnName> named = new HashMap<>();
-    List<Item> items = analyzeItems(select, scope, aggregates, named);
-    List<RexNode> groupBy = analyzeGroupBy(select, scope, items, aggregates, named);
-    RexNode having = analyzeHaving(select, scope, items, aggregates, named);
-    List<RexNode> keys = analyzeOrderKeys(select, resultOrder, scope, items, aggregates, named);
-    RexNode qualify = analyzeQualify(select, scope, items, aggregates, named);
+    Map<Integer, SqlExpression.ColumnName> columnNames = new HashMap<>();
+    List<Item> items = analyzeItems(select, scope, aggregates, columnNames);
+    List<RexNode> groupBy = analyzeGroupBy(select, scope, items, aggregates, columnNames);
+    RexNode having = analyzeHaving(select, scope, items, aggregates, columnNames);
+    List<RexNode> keys =
+        analyzeOrderKeys(select, resultOrder, scope, items, aggregates, columnNames);
+    RexNode qualify = analyzeQualify(select, scope, items, aggregates, columnNames);
     boolean grouped =
         !select.groupBy().isEmpty() || having != null || !aggregates.calls().isEmpty();
     Scope row = scope;
     if (grouped) {
       GroupedScope groupedRow =
           new GroupedScope(
-              scope, groupBy, select.groupingSets(), aggregates, named, environment.origin());
+              scope, groupBy, select.groupingSets(), aggregates, columnNames, environment.origin());
       items = items.stream().map(item -> item.withNode(groupedRow.rewrite(item.node()))).toList();
       keys = keys.stream().map(groupedRow::rewrite).toList();
       qualify = qualify == null ? null : groupedRow.rewrite(qualify);
@@ -172,16 +173,20 @@ final class SelectAnalyzer {
       Query.Select select,
       Scope scope,
       AggregateCollector aggregates,
-      Map<Integer, SqlExpression.ColumnName> named) {
+      Map<Integer, SqlExpression.ColumnName> columnNames) {
     List<Item> items = new ArrayList<>();
     SelectedNames selected = new SelectedNames();
     int position = 0;
     for (Query.SelectItem item : select.items()) {
-      int before = items.size();
+      int itemCountBefore = items.size();
       if (item instanceof Query.SelectItem.AllColumns all) {
         expandColumns(
-            all.location(), field -> matchesStar(field, all.qualifier()), scope, items, named);
-        if (items.size() == before) {
+            all.location(),
+            field -> matchesStar(field, all.qualifier()),
+            scope,
+            items,
+            columnNames);
+        if (items.size() == itemCountBefore) {
           throw SemanticErrors.at(
               ErrorCode.INVALID_COLUMN,
               all.location(),
@@ -196,8 +201,8 @@ final class SelectAnalyzer {
           && expression.expression() instanceof SqlExpression.ColumnName pattern
           && isPattern(pattern)) {
         expandColumns(
-            pattern.location(), field -> matchesPattern(field, pattern), scope, items, named);
-        if (items.size() == before) {
+            pattern.location(), field -> matchesPattern(field, pattern), scope, items, columnNames);
+        if (items.size() == itemCountBefore) {
           throw SemanticErrors.at(
               ErrorCode.INVALID_COLUMN_REFERENCE,
               pattern.location(),
@@ -214,7 +219,7 @@ final class SelectAnalyzer {
           // result. The expression may still be evaluated, and an error could reveal values.
           analyzer.markUsed();
         }
-        named.putAll(analyzer.named());
+        columnNames.putAll(analyzer.named());
         items.add(
             new Item(
                 qualifier(expression, scope),
@@ -222,7 +227,9 @@ final class SelectAnalyzer {
                 node,
                 analyzer.uses()));
       }
-      items.subList(before, items.size()).forEach(each -> selected.add(each.name(), each.node()));
+      items
+          .subList(itemCountBefore, items.size())
+          .forEach(each -> selected.add(each.name(), each.node()));
       position++;
     }
     if (select.distinct()) {
@@ -260,13 +267,13 @@ final class SelectAnalyzer {
   }
 
   private static boolean matchesPattern(Field field, SqlExpression.ColumnName pattern) {
-    boolean meant =
+    boolean isSelected =
         pattern.parts().size() == 1
             ? field.star()
             : field.listing() != Field.Listing.NAMED
                 && field.qualifier().equals(pattern.parts().get(0));
     try {
-      return meant && RegularExpression.fits(pattern.last(), field.name());
+      return isSelected && RegularExpression.fits(pattern.last(), field.name());
     } catch (PatternSyntaxException e) {
       throw SemanticErrors.at(
           ErrorCode.INVALID_COLUMN_REFERENCE,
@@ -280,13 +287,13 @@ final class SelectAnalyzer {
    */
   private void expandColumns(
       Location location,
-      Predicate<Field> meant,
+      Predicate<Field> isSelected,
       Scope scope,
       List<Item> items,
-      Map<Integer, SqlExpression.ColumnName> named) {
-    List<String> spelledOut = new ArrayList<>();
+      Map<Integer, SqlExpression.ColumnName> columnNames) {
+    List<String> quotedNames = new ArrayList<>();
     for (Field field : scope.fields()) {
-      if (!meant.test(field)) {
+      if (!isSelected.test(field)) {
         continue;
       }
       field.touch();
@@ -299,15 +306,15 @@ final class SelectAnalyzer {
                 + field.type().hiveName()
                 + "; name the columns instead of '*'");
       }
-      named.put(field.index(), new SqlExpression.ColumnName(location, List.of(field.name())));
+      columnNames.put(field.index(), new SqlExpression.ColumnName(location, List.of(field.name())));
       items.add(new Item(field.qualifier(), field.name(), scope.local(field), field.uses()));
       String name = TextReplacements.quote(field.name());
-      spelledOut.add(
+      quotedNames.add(
           field.qualifier().isEmpty()
               ? name
               : TextReplacements.quote(field.qualifier()) + "." + name);
     }
-    environment.rewriteText(location, String.join(", ", spelledOut));
+    environment.rewriteText(location, String.join(", ", quotedNames));
   }
 
   private static boolean matchesStar(Field field, Optional<QualifiedName> qualifier) {
@@ -321,16 +328,17 @@ final class SelectAnalyzer {
   }
 
   private static Aliases aliases(List<Item> items, Aliases.Order order) {
-    Map<String, Aliases.Named> named = new HashMap<>();
+    Map<String, Aliases.Named> columnNames = new HashMap<>();
     Set<String> ambiguous = new HashSet<>();
     for (Item item : items) {
-      Aliases.Named previous = named.put(item.name(), new Aliases.Named(item.node(), item.uses()));
+      Aliases.Named previous =
+          columnNames.put(item.name(), new Aliases.Named(item.node(), item.uses()));
       if (previous != null && !previous.node().equals(item.node())) {
         ambiguous.add(item.name());
       }
     }
-    named.keySet().removeAll(ambiguous);
-    return new Aliases(named, order);
+    columnNames.keySet().removeAll(ambiguous);
+    return new Aliases(columnNames, order);
   }
 
   private List<RexNode> analyzeGroupBy(
@@ -338,7 +346,7 @@ final class SelectAnalyzer {
       Scope scope,
       List<Item> items,
       AggregateCollector aggregates,
-      Map<Integer, SqlExpression.ColumnName> named) {
+      Map<Integer, SqlExpression.ColumnName> columnNames) {
     List<RexNode> keys = new ArrayList<>();
     Aliases aliases =
         select.groupBy().isEmpty() ? Aliases.NONE : aliases(items, Aliases.Order.LAST);
@@ -354,7 +362,7 @@ final class SelectAnalyzer {
             new ExpressionAnalyzer(environment, scope).withAliases(aliases);
         key = analyzer.analyze(expression);
         analyzer.markUsed();
-        named.putAll(analyzer.named());
+        columnNames.putAll(analyzer.named());
       }
       if (RexOver.containsOver(key)) {
         throw SemanticErrors.at(
@@ -417,24 +425,24 @@ final class SelectAnalyzer {
       Scope scope,
       List<Item> items,
       AggregateCollector aggregates,
-      Map<Integer, SqlExpression.ColumnName> named) {
+      Map<Integer, SqlExpression.ColumnName> columnNames) {
     if (select.having().isEmpty()) {
       return null;
     }
-    boolean aggregated = !select.groupBy().isEmpty() || !aggregates.calls().isEmpty();
+    boolean isAggregated = !select.groupBy().isEmpty() || !aggregates.calls().isEmpty();
     ExpressionAnalyzer analyzer =
         new ExpressionAnalyzer(environment, scope)
             .withAliases(aliases(items, Aliases.Order.LAST))
             .withAggregates(aggregates);
     RexNode condition = analyzer.condition(select.having().get());
-    if (!aggregated && aggregates.calls().isEmpty()) {
+    if (!isAggregated && aggregates.calls().isEmpty()) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           select.having().get().location(),
           "HAVING specified without GROUP BY");
     }
     analyzer.markUsed();
-    named.putAll(analyzer.named());
+    columnNames.putAll(analyzer.named());
     return condition;
   }
 
@@ -443,7 +451,7 @@ final class SelectAnalyzer {
       Scope scope,
       List<Item> items,
       AggregateCollector aggregates,
-      Map<Integer, SqlExpression.ColumnName> named) {
+      Map<Integer, SqlExpression.ColumnName> columnNames) {
     if (select.qualify().isEmpty()) {
       return null;
     }
@@ -454,7 +462,7 @@ final class SelectAnalyzer {
             .withWindows(select.windows());
     RexNode condition = analyzer.condition(select.qualify().get());
     analyzer.markUsed();
-    named.putAll(analyzer.named());
+    columnNames.putAll(analyzer.named());
     return condition;
   }
 
@@ -465,7 +473,7 @@ final class SelectAnalyzer {
       Scope scope,
       List<Item> items,
       AggregateCollector aggregates,
-      Map<Integer, SqlExpression.ColumnName> named) {
+      Map<Integer, SqlExpression.ColumnName> columnNames) {
     List<RexNode> keys = new ArrayList<>();
     List<SqlExpression> expressions = resultOrder.keys();
     Aliases aliases = expressions.isEmpty() ? Aliases.NONE : aliases(items, Aliases.Order.FIRST);
@@ -485,7 +493,7 @@ final class SelectAnalyzer {
               .withWindows(select.windows());
       keys.add(analyzer.analyze(expression));
       analyzer.markUsed();
-      named.putAll(analyzer.named());
+      columnNames.putAll(analyzer.named());
     }
     return keys;
   }

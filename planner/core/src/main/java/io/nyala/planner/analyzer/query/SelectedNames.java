@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the column names of one SELECT list as Hive does, from left to right. */
 final class SelectedNames {
   private final Set<String> usedNames = new HashSet<>();
-  private int windows;
+  private int windowCallCount;
 
   /** Records a column, because the names of later columns can depend on it. */
   void add(String name, RexNode node) {
@@ -22,7 +22,7 @@ final class SelectedNames {
         new RexVisitorImpl<@Nullable Void>(true) {
           @Override
           public @Nullable Void visitOver(RexOver over) {
-            windows++;
+            windowCallCount++;
             return null;
           }
         });
@@ -39,13 +39,13 @@ final class SelectedNames {
     }
     SqlExpression expression = item.expression();
     if (expression instanceof SqlExpression.OverCall window) {
-      return window.call().name() + "_window_" + windows;
+      return window.call().name() + "_window_" + windowCallCount;
     }
     SqlExpression value = expression;
-    SqlExpression inner = converted(value);
+    SqlExpression inner = unwrapConversion(value);
     while (inner != null) {
       value = inner;
-      inner = converted(value);
+      inner = unwrapConversion(value);
     }
     if (value != expression && value instanceof SqlExpression.ColumnName column) {
       return usedNames.contains(column.last()) ? "_c" + position : column.last();
@@ -62,7 +62,7 @@ final class SelectedNames {
    * Returns the operand of a cast or a plus sign, which leave the name of a column unchanged; null
    * for other expressions.
    */
-  private static @Nullable SqlExpression converted(SqlExpression expression) {
+  private static @Nullable SqlExpression unwrapConversion(SqlExpression expression) {
     if (expression instanceof SqlExpression.Cast cast) {
       return cast.value();
     }

@@ -136,8 +136,8 @@ final class SetOperationAnalyzer {
     List<RelNode> sides = inputs;
     if (all) {
       List<RelNode> others = inputs.subList(1, inputs.size());
-      RelNode taken = others.size() == 1 ? others.get(0) : LogicalUnion.create(others, true);
-      sides = List.of(numberDuplicates(inputs.get(0)), numberDuplicates(taken));
+      RelNode subtrahend = others.size() == 1 ? others.get(0) : LogicalUnion.create(others, true);
+      sides = List.of(numberDuplicates(inputs.get(0)), numberDuplicates(subtrahend));
     }
     int keys = sides.get(0).getRowType().getFieldCount();
     List<RelNode> tagged = new ArrayList<>();
@@ -147,10 +147,10 @@ final class SetOperationAnalyzer {
       tagged.add(Projection.of(side, columns));
     }
     RelNode union = LogicalUnion.create(tagged, true);
-    AggregateCall last =
+    AggregateCall maxTag =
         AggregateBuilder.call(union, keys, SqlStdOperatorTable.MAX, false, List.of(keys), "m");
     return rowsWithLastValue(
-        AggregateBuilder.of(union, keys, List.of(last)),
+        AggregateBuilder.of(union, keys, List.of(maxTag)),
         inputs.get(0).getRowType().getFieldCount(),
         0);
   }
@@ -219,15 +219,15 @@ final class SetOperationAnalyzer {
 
   private RelNode convertColumns(AnalyzedQuery input, List<DataType> types) {
     List<RexNode> columns = new ArrayList<>();
-    boolean same = true;
+    boolean isUnchanged = true;
     for (int i = 0; i < types.size(); i++) {
       RexNode column = RexInputRef.of(i, input.rel().getRowType());
       RexNode converted =
           types.get(i).kind() == TypeKind.VOID ? column : calls.convert(column, types.get(i));
-      same &= converted.equals(column);
+      isUnchanged &= converted.equals(column);
       columns.add(converted);
     }
-    return same ? input.rel() : Projection.of(input.rel(), columns);
+    return isUnchanged ? input.rel() : Projection.of(input.rel(), columns);
   }
 
   private static List<Field> fields(List<AnalyzedQuery> inputs, List<DataType> types) {

@@ -60,7 +60,7 @@ final class ValuesAnalyzer {
     for (int i = 0; i < columns; i++) {
       fields.add(new Field("", Optional.empty(), "col" + (i + 1), types.get(i), i, null, Set.of()));
     }
-    return new AnalyzedQuery(relation(rows, types, oneRow), fields);
+    return new AnalyzedQuery(buildRelation(rows, types, oneRow), fields);
   }
 
   private static List<DataType> types(
@@ -88,11 +88,11 @@ final class ValuesAnalyzer {
    * Returns a single node of literals if all values are literals, else a union of projections with
    * one row each.
    */
-  private RelNode relation(List<List<RexNode>> rows, List<DataType> types, RelNode oneRow) {
-    boolean literals =
+  private RelNode buildRelation(List<List<RexNode>> rows, List<DataType> types, RelNode oneRow) {
+    boolean areAllLiterals =
         types.stream().noneMatch(type -> type.kind() == TypeKind.VOID)
             && rows.stream().allMatch(row -> row.stream().allMatch(RexLiteral.class::isInstance));
-    if (literals) {
+    if (areAllLiterals) {
       ImmutableList.Builder<ImmutableList<RexLiteral>> tuples = ImmutableList.builder();
       for (List<RexNode> row : rows) {
         tuples.add(

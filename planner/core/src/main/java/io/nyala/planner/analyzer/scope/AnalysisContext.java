@@ -146,10 +146,10 @@ public final class AnalysisContext {
    * from outside the view.
    */
   public AnalysisContext forView(TableName view) {
-    ReadRights below = rights == ReadRights.USER ? ReadRights.VIEW : rights;
+    ReadRights viewRights = rights == ReadRights.USER ? ReadRights.VIEW : rights;
     return new AnalysisContext(
         services,
-        below,
+        viewRights,
         view.database(),
         null,
         "",
@@ -189,16 +189,16 @@ public final class AnalysisContext {
   /**
    * Returns the environment for a query that can refer to the given common tables.
    *
-   * @param inside the common table that the query defines; empty for the query that follows the
-   *     WITH clause
+   * @param enclosingCommonTable the common table that the query defines; empty for the query that
+   *     follows the WITH clause
    */
-  AnalysisContext with(CommonTables tables, String inside) {
+  AnalysisContext with(CommonTables tables, String enclosingCommonTable) {
     return new AnalysisContext(
         services,
         rights,
         database,
         tables,
-        inside,
+        enclosingCommonTable,
         counters,
         viewDepth,
         replacements,
@@ -210,7 +210,7 @@ public final class AnalysisContext {
    * Returns this environment with a recorder of replacements in the statement's text. Only the text
    * itself is recorded, not the texts of views and policies that it reads.
    */
-  public AnalysisContext recording(TextReplacements newRewrites) {
+  public AnalysisContext recording(TextReplacements newReplacements) {
     return new AnalysisContext(
         services,
         rights,
@@ -219,7 +219,7 @@ public final class AnalysisContext {
         commonTable,
         counters,
         viewDepth,
-        newRewrites,
+        newReplacements,
         editor,
         origin);
   }
@@ -239,7 +239,7 @@ public final class AnalysisContext {
   /** Records the query that replaces a table in a text that shows the effect of policies. */
   public void showPolicy(Location location, Supplier<Optional<String>> text) {
     if (replacements != null && replacements.purpose() == TextReplacements.Purpose.POLICIES) {
-      text.get().ifPresent(shown -> replacements.replace(location, shown));
+      text.get().ifPresent(replacement -> replacements.replace(location, replacement));
     }
   }
 
@@ -315,13 +315,13 @@ public final class AnalysisContext {
    * searched first.
    */
   public Optional<CommonQuery> commonTable(String name) {
-    AnalysisContext place = this;
-    while (place.commonTables != null) {
-      CommonTable found = place.commonTables.find(name);
-      if (found != null && !name.equals(place.commonTable)) {
-        return Optional.of(new CommonQuery(found, place.commonTables));
+    AnalysisContext enclosingContext = this;
+    while (enclosingContext.commonTables != null) {
+      CommonTable found = enclosingContext.commonTables.find(name);
+      if (found != null && !name.equals(enclosingContext.commonTable)) {
+        return Optional.of(new CommonQuery(found, enclosingContext.commonTables));
       }
-      place = place.commonTables.outer();
+      enclosingContext = enclosingContext.commonTables.outer();
     }
     return Optional.empty();
   }

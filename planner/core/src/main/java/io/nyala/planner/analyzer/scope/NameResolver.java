@@ -33,7 +33,7 @@ public final class NameResolver {
   public Resolved resolve(ColumnName name, Scope scope) {
     Resolved resolved = find(name, scope);
     if (resolved == null) {
-      throw notFound(name, scope);
+      throw columnNotFoundError(name, scope);
     }
     Field field = resolved.field();
     field.touch();
@@ -74,7 +74,7 @@ public final class NameResolver {
     List<String> parts = name.parts();
     List<Field> matches = new ArrayList<>();
     for (Field field : scope.fields(parts.get(Math.min(parts.size(), 3) - 1))) {
-      boolean fits =
+      boolean isMatch =
           switch (parts.size()) {
             case 1 -> field.listing() != Field.Listing.QUALIFIED;
             case 2 -> field.qualifier().equals(parts.get(0));
@@ -83,14 +83,14 @@ public final class NameResolver {
                     && field.database().get().equals(parts.get(0))
                     && field.qualifier().equals(parts.get(1));
           };
-      if (fits) {
+      if (isMatch) {
         matches.add(field);
       }
     }
     return matches;
   }
 
-  private NyalaException notFound(ColumnName name, Scope scope) {
+  private NyalaException columnNotFoundError(ColumnName name, Scope scope) {
     List<String> parts = name.parts();
     if (parts.size() == 1) {
       requireVisible(scope.fields(), name.last());

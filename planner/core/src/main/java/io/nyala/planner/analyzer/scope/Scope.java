@@ -25,7 +25,7 @@ public final class Scope {
   private final List<Field> fields;
   private final @Nullable Scope outer;
   private @Nullable CorrelationId correlation;
-  private @Nullable Map<String, List<Field>> byName;
+  private @Nullable Map<String, List<Field>> fieldsByName;
   private @Nullable Set<String> qualifiers;
 
   public Scope(RelNode rel, List<Field> fields, @Nullable Scope outer) {
@@ -54,10 +54,10 @@ public final class Scope {
 
   /** Returns the fields with a name, in the order of the row. */
   List<Field> fields(String name) {
-    if (byName == null) {
-      byName = fields.stream().collect(Collectors.groupingBy(Field::name));
+    if (fieldsByName == null) {
+      fieldsByName = fields.stream().collect(Collectors.groupingBy(Field::name));
     }
-    return byName.getOrDefault(name, List.of());
+    return fieldsByName.getOrDefault(name, List.of());
   }
 
   /** Returns whether the row has a field of a relation with this alias. */

@@ -13,7 +13,7 @@ public final class SemanticErrors {
 
   /** Creates an error in the format {@code SemanticException [Error n]: Line l:c message}. */
   public static NyalaException at(ErrorCode code, Location location, String message) {
-    return HiveErrors.semantic(code, line(location) + message);
+    return HiveErrors.semantic(code, linePrefix(location) + message);
   }
 
   /** Creates an error without a line and column. */
@@ -29,11 +29,11 @@ public final class SemanticErrors {
     if (cause.code() == ErrorCode.INTERNAL_ERROR) {
       return cause;
     }
-    return HiveErrors.semantic(cause.code(), line(location) + cause.getMessage(), cause);
+    return HiveErrors.semantic(cause.code(), linePrefix(location) + cause.getMessage(), cause);
   }
 
-  public static NyalaException notSupported(Location location, String what) {
-    return at(ErrorCode.NOT_SUPPORTED, location, "Not supported: " + what);
+  public static NyalaException notSupported(Location location, String feature) {
+    return at(ErrorCode.NOT_SUPPORTED, location, "Not supported: " + feature);
   }
 
   /**
@@ -47,7 +47,7 @@ public final class SemanticErrors {
         .orElse("");
   }
 
-  private static String line(Location location) {
+  private static String linePrefix(Location location) {
     return location.line() > 0 ? "Line " + location + " " : "";
   }
 }
