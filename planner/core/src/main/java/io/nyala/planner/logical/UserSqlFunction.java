@@ -16,8 +16,9 @@ import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.util.Util;
 
 /**
- * A user-defined function. The planner knows only the type of its result. So a call is never folded
- * and never leakproof, and only {@link UserFunctionCalls} computes it.
+ * A user-defined function. The planner knows only the type of its result. A call is therefore never
+ * constant-folded and never pushed below a row filter, and only {@link UserFunctionCalls} computes
+ * it.
  *
  * <p>An aggregate function is represented as the argument of MAX. It returns the group's result at
  * one row of the group and NULL at the others, see {@link

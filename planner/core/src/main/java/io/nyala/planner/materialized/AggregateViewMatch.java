@@ -30,7 +30,8 @@ import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces an aggregate over a block of joins by a view that aggregates such a block.
+ * Replaces an aggregate over inner joins by a materialized view whose query is also an aggregate
+ * over inner joins.
  *
  * <pre>
  *   query   group by a; sum(x), count(*)        over t ⋈ w where t.b = w.b
@@ -40,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  *
  * The query's additional joins and conditions may read only grouping keys of the view. Then a
  * condition holds for all rows of a group or for none, and a join multiplies a group as it would
- * multiply each of its rows. These expressions must also give the same result for equal keys,
- * because the view stores only one of them. If the view has the same groups as the query, nothing
- * is aggregated again, and the query can read the result of every aggregate function that the view
- * has.
+ * multiply each of its rows. These expressions must also give the same result for keys that are
+ * equal but distinguishable, such as 0.0 and -0.0, because the view stores only one key per group.
+ * If the view has the same groups as the query, nothing is aggregated again, and the query can read
+ * the result of every aggregate function that the view has.
  */
 final class AggregateViewMatch {
   private final RelNode scan;
@@ -64,7 +65,8 @@ final class AggregateViewMatch {
 
   /**
    * @param scan the scan of the view's table, with the fields of {@code query}
-   * @param lossy fields that must not be read
+   * @param lossy fields of the scan that must not be read, because their stored values can differ
+   *     from the query's values
    * @return empty if the query is not an aggregate; a projection above it may only reorder its
    *     fields
    */
@@ -95,7 +97,8 @@ final class AggregateViewMatch {
    * of the aggregate.
    */
   List<RelNode> replacements(Aggregate query) {
-    // a view without keys has a row even if its input is empty, a query with keys has none
+    // Over an empty input, a view without grouping keys has one row, but a query with keys has
+    // none.
     boolean groupsNothing = view.getGroupCount() == 0 && query.getGroupCount() > 0;
     if (query.getGroupType() != Aggregate.Group.SIMPLE || groupsNothing) {
       return List.of();
@@ -289,8 +292,8 @@ final class AggregateViewMatch {
     }
 
     /**
-     * Adds up the sums of the view's groups. {@link PartialSums} describes the sums that also need
-     * a count.
+     * Adds up the sums of the view's groups. {@link PartialSums} explains why decimal sums that can
+     * overflow also need a count.
      */
     private Optional<RexNode> rollUpSum(AggregateCall call) {
       Optional<RexNode> parts = storedAggregate(call, SqlStdOperatorTable.SUM);
@@ -377,8 +380,8 @@ final class AggregateViewMatch {
     }
 
     /**
-     * Computes AVG as the quotient of SUM and COUNT. Decimals that are long enough to need {@link
-     * PartialSums} give no result, because the quotient would have too few digits.
+     * Computes AVG as the quotient of SUM and COUNT. Returns empty for decimals whose precision is
+     * so high that the sum can overflow, because the quotient would have too few digits.
      *
      * @param again whether the sums and counts of several groups of the view have to be added up
      */

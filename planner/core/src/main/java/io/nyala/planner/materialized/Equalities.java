@@ -18,10 +18,11 @@ import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * Derives from the conjuncts of a block which columns are equal in every row, and rewrites
- * expressions to a canonical form in which equal columns have the same name. Only columns of the
- * same type count, and only if equal values cannot be distinguished. For example, floating-point
- * numbers do not qualify, because 0.0 and -0.0 are equal but differ in their sign.
+ * Derives from the conjuncts of a join tree which columns are equal in every row, and rewrites
+ * expressions to a canonical form in which equal columns have the same name. An equality is used
+ * only if both columns have the same type, and only if equal values cannot be distinguished. For
+ * example, floating-point numbers do not qualify, because 0.0 and -0.0 are equal but differ in
+ * their sign.
  */
 final class Equalities {
   private static final Map<SqlKind, SqlOperator> MIRRORED_COMPARISONS =
@@ -117,8 +118,8 @@ final class Equalities {
   }
 
   /**
-   * Orders the operands of a comparison: a constant goes to the right, otherwise the operand with
-   * the smaller text goes to the left.
+   * Orders the operands of a comparison: a constant goes to the right, otherwise the operand whose
+   * string form sorts first goes to the left.
    */
   private RexNode orderOperands(RexCall call) {
     SqlOperator mirrored = MIRRORED_COMPARISONS.get(call.getKind());

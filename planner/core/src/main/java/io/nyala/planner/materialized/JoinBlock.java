@@ -21,7 +21,8 @@ import org.apache.calcite.rex.RexNode;
  * Splits a tree of inner joins, filters and projections into its inputs (leaves), its conditions
  * and its output expressions. Conditions and outputs refer to the concatenated columns of the
  * leaves. A stored table always occupies the positions of all its columns, even if the query reads
- * only some of them. So two blocks over the same table use the same positions for its columns.
+ * only some of them. Two blocks over the same table therefore use the same positions for its
+ * columns.
  */
 final class JoinBlock {
   private final List<Input> leaves = new ArrayList<>();

@@ -25,9 +25,10 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches a view with a part of a query's join block. The view covers some of the block's tables,
- * and it contains all rows that the block's conditions let through. Conditions that the view does
- * not already imply are evaluated over the view's columns.
+ * Matches a materialized view with a part of a query's tree of inner joins (a {@link JoinBlock}).
+ * The view covers some of the block's tables, and it contains all rows that satisfy the block's
+ * conditions. Conditions that the view does not already imply are evaluated over the view's
+ * columns.
  *
  * <pre>
  *   query   t ⋈ u ⋈ w   where t.k = u.k and u.g = w.g and t.a &gt; 7
@@ -286,7 +287,9 @@ final class JoinBlockMatch {
   Optional<RelNode> buildRows(Predicate<RexNode> answers) {
     List<RexNode> conditions = new ArrayList<>();
     for (RexNode conjunct : remainingConjuncts) {
-      // an equality must compare both columns, because other conditions may rely on it
+      // A column equality is rewritten with only the view's equalities. With the query's
+      // equalities, both sides would become the same column, and other conditions may rely on the
+      // comparison.
       boolean equality = Equalities.isColumnEquality(conjunct);
       RexNode expressed =
           equality

@@ -26,7 +26,10 @@ import org.apache.calcite.rex.RexUtil;
  */
 record ValueSet(RexNode expression, RangeSet<Value> values) {
 
-  /** A number, or a text whose characters are the bytes of the original text. */
+  /**
+   * A comparable constant. Numbers, dates and timestamps use {@code number}. Strings use {@code
+   * text}, which has one character per UTF-8 byte, so that it compares in byte order.
+   */
   record Value(BigDecimal number, String text) implements Comparable<Value> {
     @Override
     public int compareTo(Value other) {

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViewRewriting {
   /**
-   * The number of bytes that cost as much to read as one row costs to join. {@code GROUP_WEIGHT} is
-   * the corresponding number for grouping.
+   * The cost of joining one row, expressed as a number of bytes read. {@code GROUP_WEIGHT} is the
+   * cost of grouping one row in the same unit.
    */
   private static final double JOIN_WEIGHT = 24;
 
@@ -55,7 +55,7 @@ public final class ViewRewriting {
   /**
    * @param normalize applies the preceding optimizer phases to the queries of views, so that they
    *     can be compared with the query
-   * @param isUpToDate returns whether a view's rows are those of its query
+   * @param isUpToDate returns whether a view's stored rows are recent enough to replace its query
    */
   public ViewRewriting(
       List<ViewCandidate> candidates,
@@ -182,8 +182,8 @@ public final class ViewRewriting {
   }
 
   /**
-   * Estimates the cost of reading and processing rows. Rows that pushed-down conditions skip do not
-   * count.
+   * Estimates the cost of reading and processing rows. Rows that pushed-down conditions skip are
+   * excluded.
    */
   private double cost(RelNode rel) {
     return cost(ScanPushDown.apply(ColumnPruning.apply(rel)), 0);

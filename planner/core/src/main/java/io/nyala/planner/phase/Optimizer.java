@@ -27,8 +27,9 @@ import org.apache.calcite.rel.RelNode;
 
 /**
  * Runs the optimizer phases in order and verifies the tree after each of them. The inner tree of a
- * protected scan is optimised first. It goes through the same phases, but separately from the outer
- * tree and with the rights of the policy.
+ * protected scan (a {@link SecureScan}, which holds a table's row filter and masks) is optimised
+ * first. It goes through the same phases, but separately from the outer tree and with the rights of
+ * the policy.
  */
 public final class Optimizer {
   /** The phase before which materialized views are inserted. */
@@ -82,7 +83,10 @@ public final class Optimizer {
         all.stream().filter(phase -> !(phase.optional() && isDisabled(phase, disabled))).toList();
   }
 
-  /** Returns whether a phase is disabled. The name of a phase also disables its repetition. */
+  /**
+   * Returns whether a phase is disabled. The name of a phase also disables its second run, whose
+   * name ends in {@code -again}.
+   */
   private static boolean isDisabled(Phase phase, Set<String> disabled) {
     return disabled.contains("all")
         || disabled.contains(phase.name())
@@ -118,8 +122,8 @@ public final class Optimizer {
         return i;
       }
     }
-    // That phase is disabled, so views are inserted before the last phase, which cannot be
-    // disabled.
+    // FIRST_PHASE_AFTER_VIEWS is disabled, so views are inserted before the last phase, which
+    // cannot be disabled.
     return phases.size() - 1;
   }
 

@@ -21,8 +21,8 @@ import java.util.function.UnaryOperator;
 /**
  * Selects the buckets that can contain rows which fulfil equalities on all bucket columns. The
  * bucket number is {@code (murmur_hash(columns) & 0x7fffffff) % count}; this class supports only
- * bucketing version 2. The storage layer has to prove to which bucket a file belongs. If it cannot,
- * the file is read.
+ * bucketing version 2. The storage layer skips a file only if it can determine the file's bucket
+ * number.
  */
 final class BucketPruning {
   private static final int MAX_COMBINATIONS = 1_000;

@@ -21,7 +21,7 @@ import org.apache.calcite.util.ImmutableBitSet;
 /**
  * Rewrites the condition of a join without equality keys, so that the operands of its range
  * comparisons become columns of the inputs. They are then computed once per row instead of once per
- * pair, and the join can search rows by them.
+ * pair, and the join operator can use them to look up matching rows.
  *
  * <pre>
  *   a JOIN b ON a.x &lt; b.y + 1    →    a JOIN (b, y + 1 AS $key0) ON a.x &lt; $key0

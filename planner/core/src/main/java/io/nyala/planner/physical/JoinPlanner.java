@@ -27,8 +27,9 @@ import org.apache.calcite.rex.RexNode;
  * Chooses the build side and the distribution of a join. The right input of the plan node is the
  * build side. The build side can be broadcast to every executor only if the join never returns a
  * build row on its own, because each copy would return it. This excludes FULL joins and all RIGHT
- * kinds. A mark join needs the whole build side in each task, because a single NULL key on the
- * build side makes the result unknown for every row without a match.
+ * kinds. A mark join (which appends a boolean column that shows whether each probe row has a match)
+ * needs the whole build side in each task, because a single NULL key on the build side makes the
+ * result unknown for every row without a match.
  */
 final class JoinPlanner {
   /**
@@ -83,7 +84,7 @@ final class JoinPlanner {
             || planner.estimate(join.getRight()).rows() <= 1;
     ComparedColumns compared =
         scalar
-            // there is at most one pair per row
+            // precomputing operands saves nothing with a single row
             ? new ComparedColumns(List.of(), List.of(), keys.residual())
             : ComparedColumns.of(join, keys);
     Side left = planSide(join.getLeft(), keys.left(), compared.left());
@@ -250,8 +251,8 @@ final class JoinPlanner {
    * Plans a join over buckets, if that is cheaper than the alternatives. If both sides are bucketed
    * by the keys, each bucket is joined where it is read. If only one side is bucketed, the rows of
    * the other side are sent to its buckets, provided that the other side is smaller. If the build
-   * side is negligibly small, broadcasting it is better, because the scans of the probe side then
-   * stay close to their blocks.
+   * side is negligibly small, broadcasting it is better, because the scans of the probe side can
+   * then run on the nodes that store their HDFS blocks.
    */
   private Optional<DistributedSides> planBucketedJoin(
       JoinKind kind, Side probe, Side build, boolean outputsBuildRowsAlone) {
@@ -259,8 +260,8 @@ final class JoinPlanner {
     Optional<Bucketing> right = Bucketing.of(build);
     double buildBytes = build.rel().estimate().bytes();
     double probeBytes = probe.rel().estimate().bytes();
-    boolean copy = !outputsBuildRowsAlone && fitsBroadcast(build.rel());
-    if (copy && buildBytes * settings.executors() * NEGLIGIBLE_SIZE_RATIO < probeBytes) {
+    boolean canBroadcast = !outputsBuildRowsAlone && fitsBroadcast(build.rel());
+    if (canBroadcast && buildBytes * settings.executors() * NEGLIGIBLE_SIZE_RATIO < probeBytes) {
       return Optional.empty();
     }
     if (left.isPresent() && right.isPresent()) {
@@ -273,7 +274,7 @@ final class JoinPlanner {
                 right.get().readByBucket(build, common)));
       }
     }
-    if (copy && isBroadcastCheaper(probe, build)) {
+    if (canBroadcast && isBroadcastCheaper(probe, build)) {
       return Optional.empty();
     }
     if (buildBytes < probeBytes && left.isPresent() && left.get().canReceive(build)) {
@@ -316,8 +317,8 @@ final class JoinPlanner {
     }
 
     /**
-     * Returns a number of buckets into which both sides can be divided so that equal keys meet; 0
-     * if there is none.
+     * Returns a number of buckets into which both sides can be divided so that equal keys are in
+     * the same bucket; 0 if there is none.
      */
     int commonBucketCount(Bucketing other) {
       return keys.equals(other.keys) && types.equals(other.types)
@@ -466,8 +467,8 @@ final class JoinPlanner {
   }
 
   /**
-   * Returns whether the join can return build rows on their own, so that each of them may exist
-   * only once.
+   * Returns whether the join can output build rows without a probe row. Each build row must then be
+   * in exactly one task, which rules out a broadcast.
    */
   private static boolean returnsUnmatchedBuildRows(JoinKind kind) {
     return switch (kind) {

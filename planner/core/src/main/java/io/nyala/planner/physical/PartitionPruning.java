@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Selects the partitions for which all conjuncts can be true. The typed and canonical values of the
- * partition list are used. A conjunct excludes nothing if it also reads other columns or cannot be
- * evaluated.
+ * Selects the partitions for which all conjuncts can be true. Conjuncts are evaluated on the typed
+ * partition values, not on the partitions' names. A conjunct excludes nothing if it also reads
+ * other columns or cannot be evaluated.
  */
 final class PartitionPruning {
   private final UnaryOperator<Expression> interpreter;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates conditions for all combinations of values that partition columns have, and returns the
  * combinations for which a condition can be true. Generated conditions can have many thousands of
- * parts. So comparisons of a column with a constant use an index; only other conditions are
+ * parts. Comparisons of a column with a constant therefore use an index; only other conditions are
  * evaluated for each combination.
  */
 final class PartitionValueIndex {
@@ -30,8 +30,9 @@ final class PartitionValueIndex {
   private final List<List<Literal>> combinations;
 
   /**
-   * The combinations that contain a value, by key and value. They are lists, because a bit set for
-   * each value would take too much memory.
+   * Maps the position of a partition column and a value to the indexes of the combinations that
+   * contain the value. The indexes are lists, because a bit set for each value would take too much
+   * memory.
    */
   private final Map<Integer, Map<Literal, List<Integer>>> indexes = new HashMap<>();
 

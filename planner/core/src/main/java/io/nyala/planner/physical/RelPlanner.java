@@ -150,7 +150,7 @@ final class RelPlanner {
 
   /**
    * Plans a node whose consumer depends on the order of rows. Each task keeps the order that
-   * DISTRIBUTE BY and SORT BY ask for.
+   * DISTRIBUTE BY and SORT BY specify.
    */
   PhysicalRel planArranged(RelNode rel) {
     if (!DistributeAndSort.isOnTop(rel)) {
@@ -294,9 +294,9 @@ final class RelPlanner {
   }
 
   /**
-   * Plans UNION ALL. The inputs are combined in place if all of them are read at the scans, all are
-   * in a single task, or all are spread over all executors. Otherwise their rows are redistributed
-   * over the executors.
+   * Plans UNION ALL. The inputs are combined without an exchange if they have the same kind of
+   * placement: all in scan tasks, all in a single task, all in the same number of buckets, or all
+   * spread over the executors. Otherwise their rows are redistributed over the executors.
    */
   private PhysicalRel planUnion(Union union) {
     RelEstimate estimate = estimate(union);
@@ -330,8 +330,8 @@ final class RelPlanner {
   }
 
   /**
-   * Returns whether two inputs have the same number of buckets. Different numbers would leave only
-   * as many tasks as they have buckets in common.
+   * Returns whether two inputs have the same number of buckets. With different numbers, a union
+   * would be limited to as many tasks as their greatest common divisor.
    */
   private static boolean isBucketedAs(PhysicalRel input, PhysicalRel first) {
     return input.placement() instanceof Placement.Bucketed buckets

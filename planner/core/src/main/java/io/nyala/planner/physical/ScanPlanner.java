@@ -37,9 +37,10 @@ import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Plans protected scans. It may look into their inner trees, because all optimizer rules have
- * already run. This class decides what each table scan reads: the partitions, the buckets, and the
- * conjuncts by which readers may skip data.
+ * Plans {@link SecureScan} nodes, which contain a table scan with its row filter and masks. This
+ * class may look into their inner trees, because all optimizer rules have already run. This class
+ * decides what each table scan reads: the partitions, the buckets, and the conjuncts by which
+ * readers may skip data.
  */
 final class ScanPlanner {
   private final FragmentBuilder fragments;
@@ -90,10 +91,10 @@ final class ScanPlanner {
   }
 
   /**
-   * Ends the part of the plan that belongs to the policy with a projection. Without it, the
-   * executor would merge adjacent filters into one. The user's filter must never be evaluated on a
-   * row for which the policy's filter is unknown, and must not reveal the number of rows before the
-   * policy's filter.
+   * Puts an identity projection on top of the policy's row filter. Without this barrier, the
+   * executor would merge the user's filter with the policy's filter. The user's filter must never
+   * be evaluated on a row that the policy's filter has not accepted, and must not reveal the number
+   * of rows before the policy's filter.
    */
   private PhysicalRel withPolicyBarrier(PhysicalRel inner) {
     if (!(inner.node() instanceof PlanNode.Filter)) {
@@ -110,7 +111,7 @@ final class ScanPlanner {
 
   /**
    * @param policyConjuncts the conjuncts of a filter directly above the scan, which is the policy's
-   *     own
+   *     row filter
    */
   PhysicalRel planStoredScan(StoredScan scan, List<RexNode> policyConjuncts, RelPlanner planner) {
     SecureScan owner = enclosingScans.peek();

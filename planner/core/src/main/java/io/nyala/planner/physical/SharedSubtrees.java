@@ -44,7 +44,10 @@ import org.apache.calcite.rex.RexUtil;
  * protected scans are not considered.
  */
 final class SharedSubtrees {
-  /** The minimum ratio of computed rows to result rows for which keeping the result pays. */
+  /**
+   * The minimum ratio of computed rows to result rows for which storing the result is cheaper than
+   * computing it again.
+   */
   private static final double MIN_COST_RATIO = 4;
 
   private final Estimator estimator;
@@ -95,7 +98,7 @@ final class SharedSubtrees {
   }
 
   /**
-   * Counts the uses of each subtree. Nodes below a shared subtree count as used once, because that
+   * Counts the uses of each subtree. Nodes below a shared subtree are counted once, because that
    * subtree is computed once.
    */
   private void countUses(RelNode rel) {
@@ -179,7 +182,7 @@ final class SharedSubtrees {
       }
     } else {
       key.add(expression);
-      // the text of a window function is more specific than its equals method
+      // RexOver.equals ignores some properties that its string form includes.
       key.add(expression.toString());
     }
     return idsByStructure.computeIfAbsent(key, absent -> idsByStructure.size());

@@ -50,8 +50,8 @@ import org.apache.calcite.rex.RexWindowBound;
  */
 final class WindowPlanner {
   /**
-   * Limit on the number of window operators. Each of them is a step of the plan that passes on the
-   * results of all steps below.
+   * Limit on the number of window operators. Each operator passes on the result columns of all
+   * operators below it, so the cost grows quadratically.
    */
   private static final int MAX_WINDOWS = 500;
 

@@ -27,8 +27,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * <ul>
  *   <li>Each bucket has a single writer.
  *   <li>The rows of a dynamic partition go to a single writer, so that a partition does not get a
- *       file from every task. If the query has DISTRIBUTE BY or SORT BY, it determines itself where
- *       the rows go.
+ *       file from every task. If the query has DISTRIBUTE BY or SORT BY, those clauses determine
+ *       where the rows go instead.
  *   <li>Changed rows of one partition and bucket go to a single writer, sorted by their keys.
  *   <li>In all other cases, each task writes its own rows.
  *   <li>Rows that are only read for statistics stay in their tasks.
@@ -55,7 +55,7 @@ final class WritePlanner {
   }
 
   /**
-   * @param arranged whether the query determines where its rows go
+   * @param arranged whether the query ends with DISTRIBUTE BY or SORT BY
    */
   PhysicalRel plan(PhysicalRel input, boolean arranged, WriteSpec write) {
     List<Column> columns = new ArrayList<>(write.columns());
@@ -76,7 +76,8 @@ final class WritePlanner {
 
   /**
    * Replaces the partition values that mean the default partition by NULL, for a full ACID table.
-   * Otherwise the rows of that partition would not come together.
+   * Otherwise the rows of that partition would have different keys, and would be hashed and sorted
+   * apart.
    */
   static RelNode withOneDefaultPartition(RelNode rows, WriteSpec write) {
     if (write.keyed().isEmpty() || write.dynamicPartitionColumns().isEmpty()) {
@@ -105,7 +106,7 @@ final class WritePlanner {
     return Projection.of(rows, row);
   }
 
-  /** Returns the texts that fit into a type and mean the default partition. */
+  /** Returns the strings that fit into a type and mean the default partition. */
   private static List<String> defaultNames(DataType type) {
     int length =
         type instanceof DataType.VarcharType varchar

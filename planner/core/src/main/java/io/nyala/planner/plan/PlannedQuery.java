@@ -29,7 +29,8 @@ import java.util.function.UnaryOperator;
  * @param details additional information for EXPLAIN by node id
  * @param seals the protected scans by the id of their top node; EXPLAIN does not show the nodes
  *     below
- * @param hiddenFragments fragments that serve only a policy; EXPLAIN does not show them
+ * @param hiddenFragments fragments that only evaluate a row filter or mask; EXPLAIN does not show
+ *     them
  * @param logicalText the optimised tree as EXPLAIN LOGICAL prints it
  * @param views the materialized views that the plan reads instead of tables
  * @param isReusable whether the plan is independent of values that belong to one run, such as its

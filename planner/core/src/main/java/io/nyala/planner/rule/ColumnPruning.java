@@ -341,7 +341,10 @@ public final class ColumnPruning {
     return dropUnneeded(new PrunedNode(rebuilt, input.originalFields()), needed);
   }
 
-  /** Prunes the input of an unnested collection. The new fields of the elements are all kept. */
+  /**
+   * Prunes the input of an {@link Unnest}. The fields that the node adds for the elements are all
+   * kept.
+   */
   private static PrunedNode pruneUnnest(Unnest unnest, ImmutableBitSet needed) {
     int width = unnest.getInput().getRowType().getFieldCount();
     int count = unnest.getRowType().getFieldCount();

@@ -14,16 +14,19 @@ import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
  * Removes casts from comparisons of dates with timestamps: {@code CAST(date AS timestamp) <=
- * TIMESTAMP '1998-09-02 00:00:00'} becomes {@code date <= DATE '1998-09-02'}, by which readers can
- * skip data. The rewrite applies only to timestamps at midnight, because only there the cast keeps
- * order and equality.
+ * TIMESTAMP '1998-09-02 00:00:00'} becomes {@code date <= DATE '1998-09-02'}, which file readers
+ * can use to skip data. The rewrite applies only to timestamps at midnight, because only those
+ * timestamps correspond exactly to a date.
  */
 final class DateComparison {
   private static final long SECONDS_PER_DAY = 86_400;
 
   private DateComparison() {}
 
-  /** Returns the call unchanged if it has another form. */
+  /**
+   * Returns the comparison without the cast, or the call unchanged if it does not compare a cast
+   * date with a timestamp at midnight.
+   */
   static RexCall withoutCast(HiveRexBuilder builder, RexCall call) {
     if (!SqlKind.COMPARISON.contains(call.getKind()) || call.getOperands().size() != 2) {
       return call;

@@ -36,15 +36,16 @@ public final class ExpressionTraits {
 
   /**
    * Returns whether the expression has equal results for equal arguments. For example, the
-   * conversion of a floating-point number to text does not: 0.0 and -0.0 are equal, but their texts
-   * differ.
+   * conversion of a floating-point number to a string does not: 0.0 and -0.0 are equal, but their
+   * strings differ.
    */
   public static boolean isSameForEqualValues(RexNode rex) {
     return isSameForEqualValues(rex, true);
   }
 
   /**
-   * @param compared whether the value is only used in comparisons or in a similar way
+   * @param compared whether the enclosing expression treats equal values alike, as a comparison
+   *     does
    */
   private static boolean isSameForEqualValues(RexNode rex, boolean compared) {
     if (rex instanceof RexInputRef) {

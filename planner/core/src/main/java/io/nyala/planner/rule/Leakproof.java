@@ -9,8 +9,8 @@ import org.apache.calcite.rex.RexNode;
 
 /**
  * Decides whether an expression is leakproof: evaluating it on a row that the user may not see must
- * reveal nothing about the row. So the expression must never fail, and its cost must not depend on
- * the values. Only expressions on an allow-list qualify.
+ * reveal nothing about the row. The expression must therefore never fail, and its cost must not
+ * depend on the values. Only expressions on an allow-list qualify.
  */
 public final class Leakproof {
   private Leakproof() {}

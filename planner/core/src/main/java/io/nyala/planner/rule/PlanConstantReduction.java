@@ -27,8 +27,8 @@ import org.apache.calcite.sql.fun.SqlCaseOperator;
 
 /**
  * Evaluates calls over constants with our interpreter and replaces them by their value. It also
- * drops the operands of AND and OR and the branches of CASE that constants decide. Calls whose
- * evaluation fails are left for run time.
+ * drops the operands of AND and OR and the branches of CASE that constants make irrelevant. Calls
+ * whose evaluation fails are left for run time.
  */
 public final class PlanConstantReduction {
   private final UnaryOperator<Expression> interpreter;

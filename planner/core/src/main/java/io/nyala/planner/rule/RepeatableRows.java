@@ -43,9 +43,10 @@ public final class RepeatableRows {
   }
 
   /**
-   * Returns whether the instants in a table can depend on the reader's time zone. Text files can
-   * contain instants without a time zone. The partitions of a table can have another format than
-   * the table.
+   * Returns whether the instants in a table can depend on the reader's time zone. This applies to
+   * TIMESTAMPLOCALTZ columns in formats other than ORC, because text files can contain values
+   * without a time zone. It also applies to partitioned tables, whose partitions can have any
+   * format.
    */
   private static boolean dependsOnTimeZone(SecureScan scan) {
     return (scan.table().isPartitioned() || scan.table().storage().kind() != StorageFormat.Kind.ORC)

@@ -12,8 +12,9 @@ import org.apache.calcite.rex.RexNode;
 
 /**
  * Pushes conjuncts into the protected scan directly below them, so that readers can skip data. Only
- * leakproof conjuncts over unmasked columns qualify. They are also evaluated above the scan, so the
- * result does not depend on the push-down.
+ * conjuncts over unmasked columns qualify, and only if they cannot reveal hidden rows; see {@link
+ * Leakproof}. They are also evaluated above the scan, so the result does not depend on the
+ * push-down.
  */
 public final class ScanPushDown {
   private ScanPushDown() {}

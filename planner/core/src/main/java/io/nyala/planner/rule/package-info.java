@@ -6,7 +6,7 @@
  *
  * <p>This package holds the rewrites that move or remove conditions, columns, limits and constants,
  * and what all rewrites share: {@link io.nyala.planner.rule.RelNodes} creates nodes, {@link
- * io.nyala.planner.rule.ExpressionTraits} says which expressions may be moved. Read {@link
+ * io.nyala.planner.rule.ExpressionTraits} determines which expressions may be moved. Read {@link
  * io.nyala.planner.rule.PredicatePushDown} first as an example.
  *
  * <p>Rewrites of joins, aggregates, subqueries and calls of user-defined functions have packages of

@@ -135,8 +135,8 @@ public final class Estimator {
   }
 
   /**
-   * Returns the rows that fulfil the conjuncts. The estimates of the columns are restricted by the
-   * conjuncts.
+   * Estimates the rows that fulfil the conjuncts. The estimates of the columns are restricted by
+   * the conjuncts.
    */
   public static RelEstimate filter(RelEstimate input, List<RexNode> conjuncts) {
     List<ColumnEstimate> columns = new ArrayList<>(input.columns());
@@ -235,8 +235,9 @@ public final class Estimator {
   }
 
   /**
-   * Returns whether a column is a flag. An expression that only uses flags to choose between values
-   * does not create additional distinct values.
+   * Returns whether a column is a flag: at most one byte wide, with at most two distinct values. An
+   * expression that only uses flags to choose between values does not create additional distinct
+   * values.
    */
   private static boolean isFlag(ColumnEstimate column) {
     return column.widthBytes() <= 1 && column.distinctValues() <= 2;

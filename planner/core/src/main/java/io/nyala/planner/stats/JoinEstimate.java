@@ -72,8 +72,8 @@ public final class JoinEstimate {
   }
 
   /**
-   * Returns the share of |L|·|R| that fulfils the conjuncts. For several keys, the number of their
-   * combinations counts, which cannot exceed the number of rows.
+   * Returns the share of |L|·|R| that fulfils the conjuncts. For several keys, the estimate uses
+   * the number of their combinations, which cannot exceed the number of rows.
    */
   public static double selectivity(
       List<RexNode> conjuncts,

@@ -33,8 +33,8 @@ public final class Selectivity {
 
   /**
    * Returns the selectivity of a conjunction. A lower and an upper bound of the same column are
-   * combined to a range. Of other conditions on a single column only the most selective one counts,
-   * because it usually implies the others.
+   * combined to a range. Among the other conditions on a single column, only the most selective one
+   * is used, because it usually implies the others.
    */
   public static double of(List<RexNode> conjuncts, List<ColumnEstimate> columns) {
     double product = 1;
@@ -266,7 +266,7 @@ public final class Selectivity {
   }
 
   /**
-   * Returns the value of a literal on a numeric scale, or NaN for texts. Dates and timestamps are
+   * Returns the value of a literal on a numeric scale, or NaN for strings. Dates and timestamps are
    * converted to days.
    */
   static double numericValue(Object value) {

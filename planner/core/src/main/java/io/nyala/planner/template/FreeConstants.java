@@ -76,7 +76,7 @@ public final class FreeConstants {
     }
     TableSnapshot table = planned.scans().get(0).table();
     Matcher where = WHERE.matcher(text.shape());
-    // for a view, the plan reads another table than the one that the text names
+    // for a view, the plan reads another table than the one in the FROM clause
     if (table.isView()
         || !table.name().equals(reference.name().resolve(database))
         || !where.find()) {

@@ -24,18 +24,20 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A plan with gaps in place of constants, for statements of the same shape.
+ * Creates and fills plan templates. A template is a plan with placeholders instead of constants,
+ * and serves all statements that differ only in these constants.
  *
  * <p>A template is created from the plans of two such statements. The plans may differ only where
  * each of them compares something with a constant of its own text. A value that merely happens to
- * equal a constant, for example in a row filter, is the same in both plans and so does not become a
- * gap. The comparison also detects if a rule has removed a condition because of the values of both
- * constants. {@link FreeConstants} ensures that the plan would be the same for any other constant.
+ * equal a constant, for example in a row filter, is the same in both plans and therefore does not
+ * become a placeholder. The comparison also detects if a rule has removed a condition because of
+ * the values of both constants. {@link FreeConstants} ensures that the plan would be the same for
+ * any other constant.
  */
 public final class PlanTemplate {
   /**
-   * The name of the function that marks a gap. No function has this name, so executors refuse a
-   * plan whose gaps were not filled.
+   * The name of the function that marks a placeholder. No real function has this name, so executors
+   * refuse a plan whose placeholders were not filled.
    */
   private static final String PLACEHOLDER = "?";
 
@@ -47,7 +49,7 @@ public final class PlanTemplate {
    * @param values the constants in the text of {@code one}
    * @param otherValues the constants in the text of {@code other}
    * @param free the indexes of the constants that may differ
-   * @return {@code one} with gaps; empty if the plans differ in anything else
+   * @return {@code one} with placeholders; empty if the plans differ in anything else
    */
   public static Optional<PlannedQuery> of(
       PlannedQuery one,
@@ -113,7 +115,7 @@ public final class PlanTemplate {
     return expression;
   }
 
-  /** Applies a change to the expressions of all nodes that can contain gaps. */
+  /** Applies a change to the expressions of all nodes that can contain placeholders. */
   private static PlanNode mapExpressions(PlanNode node, UnaryOperator<Expression> change) {
     List<PlanNode> inputs = new ArrayList<>();
     node.inputs().forEach(input -> inputs.add(mapExpressions(input, change)));
@@ -268,8 +270,8 @@ public final class PlanTemplate {
     }
 
     /**
-     * Returns the gap for two literals at the same place of both plans. Exactly one free constant
-     * must have these values in the two texts.
+     * Returns the placeholder for two literals at the same position in both plans. Exactly one free
+     * constant must have these values in the two texts.
      */
     private Expression placeholderFor(Literal literal, Literal twin) {
       int found = -1;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The constants of a statement: whole numbers without a sign or suffix, and texts in single quotes.
- * Two statements with the same {@link #shape} differ only in these constants.
+ * The constants of a statement: whole numbers without a sign or suffix, and strings in single
+ * quotes. Two statements with the same {@link #shape} differ only in these constants.
  *
  * @param shape the statement with a marker in place of each constant
  * @param constants the constants in the order of the text
@@ -47,7 +47,10 @@ public record TextConstants(String shape, List<Constant> constants) {
     return constants.stream().map(Constant::value).toList();
   }
 
-  /** Returns a text that is the same for all statements which differ only in the free constants. */
+  /**
+   * Returns a cache key that is the same for all statements which differ only in the constants
+   * whose indexes are in {@code free}.
+   */
   public String without(BitSet free) {
     StringBuilder text = new StringBuilder(shape);
     for (int i = 0; i < constants.size(); i++) {

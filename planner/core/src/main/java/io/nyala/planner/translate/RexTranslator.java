@@ -135,8 +135,9 @@ public final class RexTranslator {
   }
 
   /**
-   * Sets the origin of a function and of the calls that represent it. Calls that already have an
-   * origin, such as its arguments, are not changed.
+   * Marks the calls into which a function was translated with their origin, which is the view or
+   * policy whose text contains the function. Calls that already have an origin, such as its
+   * arguments, are not changed.
    */
   private static Expression withOrigin(String origin, Expression node) {
     if (origin.isEmpty() || (node instanceof Call known && !known.origin().isEmpty())) {
@@ -171,7 +172,7 @@ public final class RexTranslator {
   }
 
   /**
-   * Concatenates texts in groups and then the results of the groups. Each step copies its
+   * Concatenates strings in groups and then the results of the groups. Each step copies its
    * arguments, so a balanced tree copies less than a chain.
    */
   private static Expression concatenation(List<Expression> texts) {

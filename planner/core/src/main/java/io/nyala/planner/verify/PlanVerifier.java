@@ -30,7 +30,7 @@ import org.apache.calcite.rex.RexSubQuery;
  * <ul>
  *   <li>The phase has kept the types of the result.
  *   <li>References point to fields of their type.
- *   <li>Every scan is inside a protected scan.
+ *   <li>Every scan is inside a protected scan (a {@link SecureScan}).
  *   <li>Each access decision covers the columns that its scan reads.
  *   <li>Of the user's conditions, only leakproof conjuncts over unmasked columns were pushed into a
  *       protected scan.

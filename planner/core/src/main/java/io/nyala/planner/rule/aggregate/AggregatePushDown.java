@@ -47,17 +47,17 @@ import org.apache.calcite.util.ImmutableBitSet;
  *                                               b
  * </pre>
  *
- * All rows of an inner group match the same rows of the other side. So the join repeats their
- * partial result as often as it would repeat each row. Sums that can have too many digits need an
- * additional count, see {@link PartialSums}. The cross join that copies rows for grouping sets is
- * rewritten too; it then copies groups instead of rows.
+ * All rows of a group of the lower aggregate match the same rows of the other side. The join
+ * therefore repeats their partial result as often as it would repeat each row. Decimal sums that
+ * can overflow need an additional count, see {@link PartialSums}. The cross join that copies rows
+ * for grouping sets is rewritten too; it then copies groups instead of rows.
  *
  * <p>The rule applies if statistics are known, the join keeps most rows of the side, and these rows
  * fall into few groups. Rows that are already grouped do not fall into few groups, so the rule
  * terminates.
  */
 public final class AggregatePushDown {
-  /** The minimum number of rows per inner group for which aggregating twice pays. */
+  /** The minimum number of rows per inner group for which aggregating twice is worthwhile. */
   private static final double MIN_ROWS_PER_GROUP = 8;
 
   /**
@@ -189,7 +189,8 @@ public final class AggregatePushDown {
       if (!readsSide) {
         return Optional.empty();
       }
-      // first the fields that are needed above, then the group keys, then the arguments
+      // The input of the lower aggregate: the fields that are needed above it, then the group keys,
+      // then the arguments of the calls.
       List<RexNode> inner = new ArrayList<>();
       List<Integer> compared = fieldsNeededAbove();
       compared.forEach(field -> inner.add(RelNodes.field(side, field - offset)));

@@ -30,7 +30,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.type.SqlTypeFamily;
 
 /**
- * Aggregates only those groups that match a join with few keys.
+ * Filters the input of an aggregate by a semi join if the aggregate is joined with a side that has
+ * few distinct keys. Groups that could not match are then never computed.
  *
  * <pre>
  *   Join(a.k = x.k)             Join(a.k = x.k)
@@ -44,9 +45,9 @@ import org.apache.calcite.sql.type.SqlTypeFamily;
  *
  * Correlated scalar subqueries are converted to joins of this form. Without the rule, such a
  * subquery aggregates its whole table even for a few outer rows. The other side of the join is
- * computed twice. So the rule applies only if statistics are known, few groups remain, and the
- * saving exceeds the cost of the other side. The result of the join does not change: groups that
- * are dropped match no row, and the other groups keep all their rows.
+ * computed twice. The rule therefore applies only if statistics are known, few groups remain, and
+ * the saving exceeds the cost of the other side. The result of the join does not change: groups
+ * that are dropped match no row, and the other groups keep all their rows.
  */
 public final class GroupReduction {
   private static final double MAX_REMAINING_GROUP_SHARE = 0.25;
@@ -130,7 +131,7 @@ public final class GroupReduction {
 
   /**
    * Returns the side with a reduced aggregate; empty if it has no aggregate or if the reduction
-   * would not pay.
+   * would cost more than it saves.
    */
   private Optional<RelNode> reduceSide(RelNode side, RelNode other, List<JoinedFields> keys) {
     if (side instanceof Filter filter && filter.getVariablesSet().isEmpty()) {

@@ -34,7 +34,8 @@ final class JoinUserFunctions {
   }
 
   /**
-   * Returns the join with other conditions and its original fields.
+   * Returns the join with the given conditions, whose calls are computed below the join. The result
+   * has the join's original fields.
    *
    * @param conjuncts conditions in which each call reads only one side
    */

@@ -20,7 +20,7 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Moves calls of user-defined functions out of expressions into separate nodes, because other
+ * Moves calls of user-defined functions out of expressions into separate nodes, because UDF worker
  * processes compute them in batches. Conditions without such a call are evaluated first.
  *
  * <pre>

@@ -19,9 +19,9 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inputs of a join with the conditions between them. Columns that equalities make equal form
- * classes; other conjuncts are kept separately. Sets of inputs are bit masks. The estimated number
- * of rows of a set does not depend on the join order.
+ * The inputs of a join with the conditions between them. Columns that equality conditions connect
+ * form equivalence classes; other conjuncts are kept separately. Sets of inputs are bit masks. The
+ * estimated number of rows of a set does not depend on the join order.
  */
 final class JoinGraph {
   /** The maximum number of inputs that fit into a bit mask. */

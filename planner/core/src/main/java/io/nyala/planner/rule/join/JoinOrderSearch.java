@@ -5,10 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the cheapest binary tree over the inputs of a join graph. Up to a limit of inputs, it
- * uses dynamic programming over all subsets. Above the limit, it greedily joins the pair with the
- * smallest result. Cross joins are considered only between inputs that no condition connects, such
- * as the dimensions of a star schema: a small cross join there can save a pass over the fact table.
+ * Searches for the cheapest binary tree over the inputs of a join graph. Up to a limit of inputs,
+ * it uses dynamic programming over all subsets. Above the limit, it greedily joins the pair with
+ * the smallest result. Cross joins are considered only between inputs that no condition connects,
+ * such as the dimensions of a star schema: a small cross join there can save a pass over the fact
+ * table.
  */
 final class JoinOrderSearch {
   /** The cost of hashing and storing a row, relative to the cost of looking it up. */
@@ -65,6 +66,8 @@ final class JoinOrderSearch {
   private @Nullable Tree bestSplit(Tree[] best, int set, boolean cross) {
     Tree cheapest = null;
     int lowest = Integer.lowestOneBit(set);
+    // Enumerates the proper subsets of the set. Only those with its lowest input are used, so that
+    // each split is tried once.
     for (int part = (set - 1) & set; part > 0; part = (part - 1) & set) {
       if ((part & lowest) == 0) {
         continue;
@@ -100,7 +103,8 @@ final class JoinOrderSearch {
           boolean connected =
               graph.areConnected(forest.get(a).inputSet(), forest.get(b).inputSet());
           double rows = graph.rows(forest.get(a).inputSet() | forest.get(b).inputSet());
-          // the estimate of a large cross join can be infinite
+          // The first pair is always accepted, because the estimate of a large cross join can be
+          // infinite.
           if (bestA < 0
               || (connected && !bestConnected)
               || (connected == bestConnected && rows < bestRows)) {

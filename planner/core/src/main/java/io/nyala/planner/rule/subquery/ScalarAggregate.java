@@ -30,8 +30,9 @@ import org.apache.calcite.util.ImmutableBitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a scalar subquery that is an aggregate without keys to a join. This is the last form
- * that {@link SubqueryToJoin} describes.
+ * Converts a scalar subquery that is an aggregate without keys to a join. A correlated subquery is
+ * grouped by its correlation keys and left-joined; an uncorrelated subquery is cross-joined. {@link
+ * SubqueryToJoin} shows an example.
  */
 final class ScalarAggregate {
   private static final Set<String> NULL_FOR_NO_ROWS =
@@ -57,8 +58,8 @@ final class ScalarAggregate {
   record JoinedSubquery(RelNode rel, RexNode condition) {}
 
   /**
-   * Joins the first scalar subquery of the expression that has this form. Returns empty if there is
-   * none.
+   * Joins the first scalar subquery of the expression that is an aggregate without keys. Returns
+   * empty if there is none.
    */
   static Optional<JoinedSubquery> joinFirstMatch(
       RelNode input, RexNode expression, Set<CorrelationId> variables) {

@@ -30,9 +30,10 @@ import org.apache.calcite.tools.RelBuilderFactory;
 
 /**
  * Removes subqueries with Calcite's general algorithm. EXISTS, IN and quantified comparisons become
- * mark joins, other subqueries left joins. Correlation is removed top-down (Neumann and Kemper,
- * "Improving Unnesting of Complex Queries"). If correlation remains and there is no window
- * function, Calcite's older decorrelator is tried.
+ * mark joins (which append a boolean column that shows whether a row has a match), other subqueries
+ * left joins. Correlation is removed top-down (Neumann and Kemper, "Improving Unnesting of Complex
+ * Queries"). If correlation remains and there is no window function, Calcite's older decorrelator
+ * is tried.
  */
 public final class SubqueryRemoval {
   private static final RelBuilderFactory FACTORY = RelNodes.FACTORY;
@@ -66,7 +67,7 @@ public final class SubqueryRemoval {
 
   /**
    * Replaces comparisons with the literal NULL by an unknown value, which is their result in every
-   * row. Calcite's rules ask its metadata, which rejects such comparisons.
+   * row. Calcite's rules query Calcite's metadata, which rejects such comparisons.
    */
   private static RelNode withoutNullComparisons(RelNode rel) {
     RexBuilder builder = rel.getCluster().getRexBuilder();
@@ -87,7 +88,8 @@ public final class SubqueryRemoval {
   }
 
   /**
-   * Expands SEARCH into comparisons. Calcite's rules create SEARCH, but no later phase supports it.
+   * Expands SEARCH, Calcite's operator for sets of value ranges, into comparisons. Calcite's rules
+   * create SEARCH, but no later phase supports it.
    */
   private static RelNode withoutSearch(RelNode rel) {
     RexShuttle expansion = RexUtil.searchShuttle(rel.getCluster().getRexBuilder(), null, -1);
