@@ -65,12 +65,12 @@ final class AggregateViewMatch {
 
   /**
    * @param scan the scan of the view's table, with the fields of {@code query}
-   * @param lossy fields of the scan that must not be read, because their stored values can differ
-   *     from the query's values
+   * @param lossyFields fields of the scan that must not be read, because their stored values can
+   *     differ from the query's values
    * @return empty if the query is not an aggregate; a projection above it may only reorder its
    *     fields
    */
-  static Optional<AggregateViewMatch> of(RelNode scan, RelNode query, Set<Integer> lossy) {
+  static Optional<AggregateViewMatch> of(RelNode scan, RelNode query, Set<Integer> lossyFields) {
     RelNode current = query;
     List<RexNode> fields = RelNodes.fields(query);
     while (current instanceof Project project) {
@@ -82,14 +82,14 @@ final class AggregateViewMatch {
         || aggregate.getGroupType() != Aggregate.Group.SIMPLE) {
       return Optional.empty();
     }
-    int[] fieldOf = new int[aggregate.getRowType().getFieldCount()];
-    java.util.Arrays.fill(fieldOf, -1);
+    int[] scanFields = new int[aggregate.getRowType().getFieldCount()];
+    java.util.Arrays.fill(scanFields, -1);
     for (int i = 0; i < fields.size(); i++) {
-      if (fields.get(i) instanceof RexInputRef reference && !lossy.contains(i)) {
-        fieldOf[reference.getIndex()] = i;
+      if (fields.get(i) instanceof RexInputRef reference && !lossyFields.contains(i)) {
+        scanFields[reference.getIndex()] = i;
       }
     }
-    return Optional.of(new AggregateViewMatch(scan, aggregate, fieldOf));
+    return Optional.of(new AggregateViewMatch(scan, aggregate, scanFields));
   }
 
   /**
@@ -99,8 +99,8 @@ final class AggregateViewMatch {
   List<RelNode> replacements(Aggregate query) {
     // Over an empty input, a view without grouping keys has one row, but a query with keys has
     // none.
-    boolean groupsNothing = view.getGroupCount() == 0 && query.getGroupCount() > 0;
-    if (query.getGroupType() != Aggregate.Group.SIMPLE || groupsNothing) {
+    boolean differsOnEmptyInput = view.getGroupCount() == 0 && query.getGroupCount() > 0;
+    if (query.getGroupType() != Aggregate.Group.SIMPLE || differsOnEmptyInput) {
       return List.of();
     }
     List<@Nullable RexNode> columns = new ArrayList<>();
@@ -175,11 +175,11 @@ final class AggregateViewMatch {
       if (query.getGroupCount() == 0) {
         return view.getGroupCount() == 0 && joinMatch.isExact();
       }
-      List<RexNode> wanted = new ArrayList<>();
+      List<RexNode> queryItem = new ArrayList<>();
       for (int key : query.getGroupSet()) {
-        wanted.add(equalities.canonicalize(input.outputs().get(key)));
+        queryItem.add(equalities.canonicalize(input.outputs().get(key)));
       }
-      return canonicalViewKeys().stream().allMatch(wanted::contains);
+      return canonicalViewKeys().stream().allMatch(queryItem::contains);
     }
 
     private List<RexNode> canonicalViewKeys() {
@@ -207,16 +207,16 @@ final class AggregateViewMatch {
      * Returns the view's column that stores the result of the same function over the same
      * arguments.
      */
-    private Optional<RexNode> storedAggregate(AggregateCall wanted, SqlAggFunction function) {
-      List<RexNode> values = canonicalArguments(wanted);
+    private Optional<RexNode> storedAggregate(AggregateCall queryItem, SqlAggFunction function) {
+      List<RexNode> values = canonicalArguments(queryItem);
       for (int i = 0; i < view.getAggCallList().size(); i++) {
         AggregateCall call = view.getAggCallList().get(i);
         int field = scanFieldByOutput[view.getGroupCount() + i];
         if (field >= 0
             && call.getAggregation().equals(function)
-            && call.isDistinct() == wanted.isDistinct()
+            && call.isDistinct() == queryItem.isDistinct()
             && hasNoModifiers(call)
-            && hasNoModifiers(wanted)
+            && hasNoModifiers(queryItem)
             && values.equals(
                 call.getArgList().stream()
                     .map(block.outputs()::get)
@@ -271,11 +271,11 @@ final class AggregateViewMatch {
         return Optional.empty();
       }
       SqlKind kind = call.getAggregation().getKind();
-      boolean indifferent = call.isDistinct() || kind == SqlKind.MIN || kind == SqlKind.MAX;
-      if (indifferent) {
-        Optional<RexNode> plain = aggregateOverKeys(call);
-        if (plain.isPresent()) {
-          return plain;
+      boolean ignoresDuplicates = call.isDistinct() || kind == SqlKind.MIN || kind == SqlKind.MAX;
+      if (ignoresDuplicates) {
+        Optional<RexNode> overKeys = aggregateOverKeys(call);
+        if (overKeys.isPresent()) {
+          return overKeys;
         }
       }
       if (call.isDistinct()) {
@@ -304,12 +304,12 @@ final class AggregateViewMatch {
       if (parts.isEmpty() || counts.isEmpty()) {
         return Optional.empty();
       }
-      RexNode lost = PartialSums.overflowedValues(builder, parts.get(), counts.get());
+      RexNode overflowedCount = PartialSums.overflowedValues(builder, parts.get(), counts.get());
       return Optional.of(
           PartialSums.total(
               builder,
               addCall(SqlStdOperatorTable.SUM, parts.get(), parts.get().getType()),
-              addCall(SqlStdOperatorTable.MAX, lost, lost.getType())));
+              addCall(SqlStdOperatorTable.MAX, overflowedCount, overflowedCount.getType())));
     }
 
     /** Adds up the counts of the view's groups. The result for no groups is 0. */
@@ -383,9 +383,10 @@ final class AggregateViewMatch {
      * Computes AVG as the quotient of SUM and COUNT. Returns empty for decimals whose precision is
      * so high that the sum can overflow, because the quotient would have too few digits.
      *
-     * @param again whether the sums and counts of several groups of the view have to be added up
+     * @param needsRollUp whether the sums and counts of several groups of the view have to be added
+     *     up
      */
-    private Optional<RexNode> computeAverage(AggregateCall call, boolean again) {
+    private Optional<RexNode> computeAverage(AggregateCall call, boolean needsRollUp) {
       if (!AverageRewrite.isAverage(call)) {
         return Optional.empty();
       }
@@ -397,7 +398,7 @@ final class AggregateViewMatch {
       DataType type = RelTypes.toDataType(call.getType());
       RexNode sum = sums.get();
       RexNode count = counts.get();
-      if (again) {
+      if (needsRollUp) {
         DataType sumType = RelTypes.toDataType(sum.getType());
         sum = builder.cast(addCall(SqlStdOperatorTable.SUM, sum, sum.getType()), sumType);
         count = addCall(SqlStdOperatorTable.SUM, count, count.getType());

@@ -49,12 +49,15 @@ final class Equalities {
   }
 
   private void mergeClasses(int a, int b) {
-    int one = representative(a);
-    int other = representative(b);
-    representatives.put(a, one);
-    representatives.put(b, other);
+    int firstClass = representative(a);
+    int secondClass = representative(b);
+    representatives.put(a, firstClass);
+    representatives.put(b, secondClass);
     representatives.replaceAll(
-        (column, of) -> of == Math.max(one, other) ? Math.min(one, other) : of);
+        (column, currentClass) ->
+            currentClass == Math.max(firstClass, secondClass)
+                ? Math.min(firstClass, secondClass)
+                : currentClass);
   }
 
   private int representative(int column) {
@@ -128,10 +131,10 @@ final class Equalities {
     }
     RexNode left = call.getOperands().get(0);
     RexNode right = call.getOperands().get(1);
-    boolean turned =
+    boolean shouldSwap =
         left instanceof RexLiteral != right instanceof RexLiteral
             ? left instanceof RexLiteral
             : left.toString().compareTo(right.toString()) > 0;
-    return turned ? builder.makeCall(call.getType(), mirrored, List.of(right, left)) : call;
+    return shouldSwap ? builder.makeCall(call.getType(), mirrored, List.of(right, left)) : call;
   }
 }

@@ -51,8 +51,8 @@ final class JoinBlock {
         && project.getVariablesSet().isEmpty()
         && project.getProjects().stream().allMatch(ExpressionTraits::isMovable)) {
       JoinBlock block = of(project.getInput());
-      List<RexNode> below = block.outputs;
-      if (!project.getProjects().stream().allMatch(e -> RelNodes.staysSmall(e, below))) {
+      List<RexNode> inputExpressions = block.outputs;
+      if (!project.getProjects().stream().allMatch(e -> RelNodes.staysSmall(e, inputExpressions))) {
         return leaf(rel);
       }
       block.outputs = block.substituteOutputs(project.getProjects());
@@ -85,7 +85,7 @@ final class JoinBlock {
         rel instanceof SecureScan scan
             ? scan.table().allColumns().stream().map(Column::name).toList()
             : List.of();
-    if (rel instanceof SecureScan scan && isPlain(scan, columns)) {
+    if (rel instanceof SecureScan scan && isUnrestrictedTableScan(scan, columns)) {
       table = Optional.of(scan.table().name());
       names.forEach(name -> fields.add(columns.indexOf(name)));
       block.width = columns.size();
@@ -103,7 +103,7 @@ final class JoinBlock {
     return block;
   }
 
-  private static boolean isPlain(SecureScan scan, List<String> columns) {
+  private static boolean isUnrestrictedTableScan(SecureScan scan, List<String> columns) {
     return !scan.table().isView()
         && !scan.table().isTimeTravel()
         && columns.containsAll(scan.getRowType().getFieldNames())
@@ -139,9 +139,10 @@ final class JoinBlock {
     }
     right.conjuncts.forEach(
         conjunct -> conjuncts.add(RelNodes.shift(conjunct, index -> index + offset)));
-    List<RexNode> both = new ArrayList<>(outputs);
-    right.outputs.forEach(output -> both.add(RelNodes.shift(output, index -> index + offset)));
-    outputs = both;
+    List<RexNode> combinedOutputs = new ArrayList<>(outputs);
+    right.outputs.forEach(
+        output -> combinedOutputs.add(RelNodes.shift(output, index -> index + offset)));
+    outputs = combinedOutputs;
     width += right.width;
   }
 

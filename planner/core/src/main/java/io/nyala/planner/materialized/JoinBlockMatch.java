@@ -53,11 +53,11 @@ final class JoinBlockMatch {
 
   /**
    * The fields of {@link #joined} by their canonical expression under the equalities of the view;
-   * {@code fieldsOfQuery} has them under the equalities of the query.
+   * {@code fieldsByQueryExpression} has them under the equalities of the query.
    */
-  private final Map<RexNode, Integer> fieldsOfView = new HashMap<>();
+  private final Map<RexNode, Integer> fieldsByViewExpression = new HashMap<>();
 
-  private final Map<RexNode, Integer> fieldsOfQuery = new HashMap<>();
+  private final Map<RexNode, Integer> fieldsByQueryExpression = new HashMap<>();
 
   private JoinBlockMatch(
       JoinBlock view,
@@ -90,8 +90,8 @@ final class JoinBlockMatch {
   }
 
   private void registerField(RexNode expression, int field) {
-    fieldsOfView.putIfAbsent(viewEqualities.canonicalize(expression), field);
-    fieldsOfQuery.putIfAbsent(queryEqualities.canonicalize(expression), field);
+    fieldsByViewExpression.putIfAbsent(viewEqualities.canonicalize(expression), field);
+    fieldsByQueryExpression.putIfAbsent(queryEqualities.canonicalize(expression), field);
   }
 
   /**
@@ -105,56 +105,58 @@ final class JoinBlockMatch {
   static List<JoinBlockMatch> find(
       JoinBlock view, JoinBlock query, RelNode scan, List<@Nullable RexNode> columns) {
     List<JoinBlockMatch> found = new ArrayList<>();
-    for (List<Input> places : tableAssignments(view, query)) {
-      tryMatch(view, query, places, scan, columns).ifPresent(found::add);
+    for (List<Input> assignedInputs : tableAssignments(view, query)) {
+      tryMatch(view, query, assignedInputs, scan, columns).ifPresent(found::add);
     }
     return found;
   }
 
   /** Returns all ways to assign a different table of the query to each table of the view. */
   private static List<List<Input>> tableAssignments(JoinBlock view, JoinBlock query) {
-    List<List<Input>> places = List.of(List.of());
-    for (Input wanted : view.leaves()) {
-      List<List<Input>> longer = new ArrayList<>();
-      for (List<Input> chosen : places) {
+    List<List<Input>> assignedInputs = List.of(List.of());
+    for (Input required : view.leaves()) {
+      List<List<Input>> extendedAssignments = new ArrayList<>();
+      for (List<Input> assignment : assignedInputs) {
         for (Input leaf : query.leaves()) {
           if (leaf.table().isPresent()
-              && leaf.table().equals(wanted.table())
-              && !chosen.contains(leaf)
-              && longer.size() < MAX_ASSIGNMENTS) {
-            List<Input> more = new ArrayList<>(chosen);
-            more.add(leaf);
-            longer.add(more);
+              && leaf.table().equals(required.table())
+              && !assignment.contains(leaf)
+              && extendedAssignments.size() < MAX_ASSIGNMENTS) {
+            List<Input> extendedAssignment = new ArrayList<>(assignment);
+            extendedAssignment.add(leaf);
+            extendedAssignments.add(extendedAssignment);
           }
         }
       }
-      places = longer;
+      assignedInputs = extendedAssignments;
     }
-    return places;
+    return assignedInputs;
   }
 
   private static Optional<JoinBlockMatch> tryMatch(
       JoinBlock view,
       JoinBlock query,
-      List<Input> places,
+      List<Input> assignedInputs,
       RelNode scan,
       List<@Nullable RexNode> columns) {
     RexBuilder builder = scan.getCluster().getRexBuilder();
-    List<RexNode> demanded =
-        view.conjuncts().stream().map(conjunct -> toQueryColumns(conjunct, view, places)).toList();
-    Equalities ofView = new Equalities(builder, demanded);
+    List<RexNode> viewConjuncts =
+        view.conjuncts().stream()
+            .map(conjunct -> toQueryColumns(conjunct, view, assignedInputs))
+            .toList();
+    Equalities ofView = new Equalities(builder, viewConjuncts);
     Equalities ofQuery = new Equalities(builder, query.conjuncts());
-    if (!implies(query.conjuncts(), demanded, ofQuery)) {
+    if (!implies(query.conjuncts(), viewConjuncts, ofQuery)) {
       return Optional.empty();
     }
-    Set<RexNode> enforced = Set.copyOf(ofView.canonicalize(demanded));
+    Set<RexNode> enforced = Set.copyOf(ofView.canonicalize(viewConjuncts));
     List<RexNode> remaining =
         query.conjuncts().stream()
             .filter(conjunct -> !ofView.implies(conjunct))
             .filter(conjunct -> !enforced.contains(ofView.canonicalize(conjunct)))
             .toList();
     JoinBlockMatch match =
-        new JoinBlockMatch(view, query, places, remaining, ofView, ofQuery, scan);
+        new JoinBlockMatch(view, query, assignedInputs, remaining, ofView, ofQuery, scan);
     for (int i = 0; i < columns.size(); i++) {
       RexNode column = columns.get(i);
       if (column != null) {
@@ -169,14 +171,15 @@ final class JoinBlockMatch {
     return toQueryColumns(expression, view, matchedInputs);
   }
 
-  private static RexNode toQueryColumns(RexNode expression, JoinBlock view, List<Input> places) {
+  private static RexNode toQueryColumns(
+      RexNode expression, JoinBlock view, List<Input> assignedInputs) {
     return RelNodes.shift(
         expression,
         index -> {
-          for (int i = 0; i < places.size(); i++) {
+          for (int i = 0; i < assignedInputs.size(); i++) {
             Input leaf = view.leaves().get(i);
             if (leaf.contains(index)) {
-              return index - leaf.first() + places.get(i).first();
+              return index - leaf.first() + assignedInputs.get(i).first();
             }
           }
           throw new IllegalStateException("column " + index + " is of no table of the view");
@@ -186,27 +189,27 @@ final class JoinBlockMatch {
   /**
    * Returns whether each row that fulfils the query's conjuncts also fulfils the view's.
    *
-   * @param given the conjuncts of the query
-   * @param demanded the conjuncts of the view
+   * @param queryConjuncts the conjuncts of the query
+   * @param viewConjuncts the conjuncts of the view
    */
   private static boolean implies(
-      List<RexNode> given, List<RexNode> demanded, Equalities equalities) {
-    List<RexNode> known = equalities.canonicalize(given);
-    List<ValueSet> allowed = ValueSet.ofConjuncts(known);
-    for (RexNode conjunct : demanded) {
-      RexNode wanted = equalities.canonicalize(conjunct);
+      List<RexNode> queryConjuncts, List<RexNode> viewConjuncts, Equalities equalities) {
+    List<RexNode> canonicalQueryConjuncts = equalities.canonicalize(queryConjuncts);
+    List<ValueSet> allowedValueSets = ValueSet.ofConjuncts(canonicalQueryConjuncts);
+    for (RexNode conjunct : viewConjuncts) {
+      RexNode required = equalities.canonicalize(conjunct);
       boolean implied =
           equalities.implies(conjunct)
-              || known.contains(wanted)
-              || isNeverNull(wanted, allowed, equalities)
-              || ValueSet.of(wanted)
+              || canonicalQueryConjuncts.contains(required)
+              || isNeverNull(required, allowedValueSets, equalities)
+              || ValueSet.of(required)
                   .map(
                       set ->
-                          allowed.stream()
+                          allowedValueSets.stream()
                               .anyMatch(
-                                  known1 ->
-                                      known1.expression().equals(set.expression())
-                                          && known1.isWithin(set)))
+                                  allowedSet ->
+                                      allowedSet.expression().equals(set.expression())
+                                          && allowedSet.isWithin(set)))
                   .orElse(false);
       if (!implied) {
         return false;
@@ -216,14 +219,14 @@ final class JoinBlockMatch {
   }
 
   private static boolean isNeverNull(
-      RexNode wanted, List<ValueSet> allowed, Equalities equalities) {
-    if (wanted.getKind() != SqlKind.IS_NOT_NULL) {
+      RexNode required, List<ValueSet> allowedValueSets, Equalities equalities) {
+    if (required.getKind() != SqlKind.IS_NOT_NULL) {
       return false;
     }
-    RexNode operand = ((RexCall) wanted).getOperands().get(0);
+    RexNode operand = ((RexCall) required).getOperands().get(0);
     return (operand instanceof RexInputRef column
             && equalities.equalsAnotherColumn(column.getIndex()))
-        || allowed.stream().anyMatch(set -> set.expression().equals(operand));
+        || allowedValueSets.stream().anyMatch(set -> set.expression().equals(operand));
   }
 
   /** Returns whether the view covers all tables of the query's block. */
@@ -245,7 +248,8 @@ final class JoinBlockMatch {
    * the view lacks a column that the expression needs.
    */
   Optional<RexNode> expressOverView(RexNode expression) {
-    return Optional.ofNullable(expressOverView(expression, queryEqualities, fieldsOfQuery));
+    return Optional.ofNullable(
+        expressOverView(expression, queryEqualities, fieldsByQueryExpression));
   }
 
   private @Nullable RexNode expressOverView(
@@ -281,10 +285,10 @@ final class JoinBlockMatch {
    * Returns the rows of the query's block, computed from the view and the tables that it does not
    * cover. Returns empty if a condition needs a column that the view lacks.
    *
-   * @param answers whether a condition over these columns has the same result as over the query's
-   *     columns
+   * @param isEvaluableOverView whether a condition over these columns has the same result as over
+   *     the query's columns
    */
-  Optional<RelNode> buildRows(Predicate<RexNode> answers) {
+  Optional<RelNode> buildRows(Predicate<RexNode> isEvaluableOverView) {
     List<RexNode> conditions = new ArrayList<>();
     for (RexNode conjunct : remainingConjuncts) {
       // A column equality is rewritten with only the view's equalities. With the query's
@@ -293,9 +297,9 @@ final class JoinBlockMatch {
       boolean equality = Equalities.isColumnEquality(conjunct);
       RexNode expressed =
           equality
-              ? expressOverView(conjunct, viewEqualities, fieldsOfView)
-              : expressOverView(conjunct, queryEqualities, fieldsOfQuery);
-      if (expressed == null || !answers.test(expressed)) {
+              ? expressOverView(conjunct, viewEqualities, fieldsByViewExpression)
+              : expressOverView(conjunct, queryEqualities, fieldsByQueryExpression);
+      if (expressed == null || !isEvaluableOverView.test(expressed)) {
         return Optional.empty();
       }
       conditions.add(expressed);

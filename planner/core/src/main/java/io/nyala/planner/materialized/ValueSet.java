@@ -59,30 +59,31 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
   }
 
   private static Optional<ValueSet> ofAndOr(RexCall call) {
-    ValueSet all = null;
-    boolean and = call.getKind() == org.apache.calcite.sql.SqlKind.AND;
+    ValueSet combined = null;
+    boolean isAnd = call.getKind() == org.apache.calcite.sql.SqlKind.AND;
     for (RexNode operand :
-        and ? RexUtil.flattenAnd(call.getOperands()) : RexUtil.flattenOr(call.getOperands())) {
+        isAnd ? RexUtil.flattenAnd(call.getOperands()) : RexUtil.flattenOr(call.getOperands())) {
       Optional<ValueSet> one = of(operand);
-      if (one.isEmpty() || (all != null && !all.expression.equals(one.get().expression))) {
+      if (one.isEmpty()
+          || (combined != null && !combined.expression.equals(one.get().expression))) {
         return Optional.empty();
       }
-      if (all == null) {
-        all = one.get();
-      } else if (and) {
-        all = all.intersect(one.get());
+      if (combined == null) {
+        combined = one.get();
+      } else if (isAnd) {
+        combined = combined.intersect(one.get());
       } else {
-        all.values.addAll(one.get().values);
+        combined.values.addAll(one.get().values);
       }
     }
-    return Optional.ofNullable(all);
+    return Optional.ofNullable(combined);
   }
 
   /** Returns the intersection with another set for the same expression. */
   ValueSet intersect(ValueSet other) {
-    RangeSet<Value> both = TreeRangeSet.create(values);
-    both.removeAll(other.values.complement());
-    return new ValueSet(expression, both);
+    RangeSet<Value> intersection = TreeRangeSet.create(values);
+    intersection.removeAll(other.values.complement());
+    return new ValueSet(expression, intersection);
   }
 
   boolean isWithin(ValueSet other) {
@@ -96,9 +97,9 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
       return Optional.empty();
     }
     Value value = constant.get();
-    boolean whole = isDiscrete(RelTypes.toDataType(expression.getType()));
-    Range<Value> below = whole ? Range.atMost(value.previous()) : Range.lessThan(value);
-    Range<Value> above = whole ? Range.atLeast(value.next()) : Range.greaterThan(value);
+    boolean isDiscreteType = isDiscrete(RelTypes.toDataType(expression.getType()));
+    Range<Value> below = isDiscreteType ? Range.atMost(value.previous()) : Range.lessThan(value);
+    Range<Value> above = isDiscreteType ? Range.atLeast(value.next()) : Range.greaterThan(value);
     RangeSet<Value> values = TreeRangeSet.create();
     switch (call.getKind()) {
       case EQUALS -> values.add(Range.singleton(value));

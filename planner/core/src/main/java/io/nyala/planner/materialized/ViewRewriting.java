@@ -120,47 +120,49 @@ public final class ViewRewriting {
   }
 
   /**
-   * @param inside whether {@code rel} is part of a block of joins that is matched as a whole
-   *     further up
+   * @param isInsideJoinBlock whether {@code rel} is part of a block of joins that is matched as a
+   *     whole further up
    */
-  private RelNode rewrite(RelNode rel, boolean inside) {
-    boolean joins = rel instanceof Project || rel instanceof Filter || rel instanceof Join;
+  private RelNode rewrite(RelNode rel, boolean isInsideJoinBlock) {
+    boolean isJoinBlockNode =
+        rel instanceof Project || rel instanceof Filter || rel instanceof Join;
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
     for (RelNode input : rel.getInputs()) {
-      RelNode rewritten = rewrite(input, joins);
+      RelNode rewritten = rewrite(input, isJoinBlockNode);
       changed |= rewritten != input;
       inputs.add(rewritten);
     }
-    RelNode below = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
+    RelNode withoutReplacement = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
     List<Replacement> replacements = new ArrayList<>();
     for (View view : views) {
-      for (RelNode replacement : replacements(rel, view, joins, inside)) {
+      for (RelNode replacement : replacements(rel, view, isJoinBlockNode, isInsideJoinBlock)) {
         replacements.add(new Replacement(view, replacement, cost(replacement)));
       }
     }
     if (replacements.isEmpty()) {
-      return below;
+      return withoutReplacement;
     }
-    double least = cost(below);
+    double costToBeat = cost(withoutReplacement);
     replacements.sort(Comparator.comparingDouble(Replacement::cost));
     for (Replacement replacement : replacements) {
-      if (replacement.cost() >= least) {
-        return below;
+      if (replacement.cost() >= costToBeat) {
+        return withoutReplacement;
       }
       if (isCurrent(replacement.view().table())) {
         // another view may cover the remaining tables
         return rewrite(replacement.rel(), false);
       }
     }
-    return below;
+    return withoutReplacement;
   }
 
   private boolean isCurrent(TableSnapshot view) {
     return upToDateByView.computeIfAbsent(view.name(), name -> isUpToDate.test(view));
   }
 
-  private static List<RelNode> replacements(RelNode rel, View view, boolean joins, boolean inside) {
+  private static List<RelNode> replacements(
+      RelNode rel, View view, boolean isJoinBlockNode, boolean isInsideJoinBlock) {
     if (!view.columns().contains(null) && rel.deepEquals(view.query())) {
       return List.of(
           JoinBlockMatch.projectToReplacedFields(view.scan(), RelNodes.fields(view.scan()), rel));
@@ -170,7 +172,7 @@ public final class ViewRewriting {
           .map(grouped -> grouped.replacements(aggregate))
           .orElse(List.of());
     }
-    if (inside || !(joins || rel instanceof SecureScan)) {
+    if (isInsideJoinBlock || !(isJoinBlockNode || rel instanceof SecureScan)) {
       return List.of();
     }
     List<RelNode> found = new ArrayList<>();
@@ -189,15 +191,15 @@ public final class ViewRewriting {
     return cost(ScanPushDown.apply(ColumnPruning.apply(rel)), 0);
   }
 
-  private double cost(RelNode rel, double perRow) {
+  private double cost(RelNode rel, double bytesPerRowOfWork) {
     if (rel instanceof SecureScan) {
       RelEstimate estimate = estimator.estimate(rel);
-      return estimate.rows() * (estimate.rowBytes() + perRow);
+      return estimate.rows() * (estimate.rowBytes() + bytesPerRowOfWork);
     }
     double weight = rel instanceof Join ? JOIN_WEIGHT : rel instanceof Aggregate ? GROUP_WEIGHT : 0;
     double sum = 0;
     for (RelNode input : rel.getInputs()) {
-      sum += cost(input, perRow + weight);
+      sum += cost(input, bytesPerRowOfWork + weight);
     }
     return sum;
   }

@@ -127,19 +127,19 @@ public final class Optimizer {
     return phases.size() - 1;
   }
 
-  private RelNode run(List<Phase> some, RelNode rel, boolean insideProtectedScan) {
+  private RelNode run(List<Phase> phasesToRun, RelNode rel, boolean insideProtectedScan) {
     RelNode current = rel;
-    Phase verified = null;
-    for (Phase phase : some) {
+    Phase lastVerifiedPhase = null;
+    for (Phase phase : phasesToRun) {
       CancellationToken.checkThread();
       RelNode next = phase.rewrite().apply(current);
       // most phases change nothing, and then the tree needs no new verification
       if (next != current
-          || verified == null
-          || verified.forbidsSubqueries() != phase.forbidsSubqueries()) {
+          || lastVerifiedPhase == null
+          || lastVerifiedPhase.forbidsSubqueries() != phase.forbidsSubqueries()) {
         verifier.verify(
             phase.name(), rel.getRowType(), next, insideProtectedScan, phase.forbidsSubqueries());
-        verified = phase;
+        lastVerifiedPhase = phase;
       }
       current = next;
     }

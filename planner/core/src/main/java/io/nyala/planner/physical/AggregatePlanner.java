@@ -53,16 +53,17 @@ final class AggregatePlanner {
     RelEstimate estimate = planner.estimate(aggregate);
     List<Integer> keys = aggregate.getGroupSet().toList();
     List<AggregateCall> calls = translateCalls(aggregate, input.types());
-    boolean wholeOnly =
+    boolean requiresSingleStep =
         calls.stream().anyMatch(call -> call.distinct() || call.function().equals(SINGLE_VALUE));
-    boolean fewGroups = !wholeOnly && estimate.rows() < input.estimate().rows() * FEW_GROUPS_RATIO;
-    Optional<PhysicalRel> united = input.colocatedWithoutExchange(keys);
-    if (united.isPresent() && (input.placement().colocates(keys) || !fewGroups)) {
-      return planSingleStep(aggregate, united.get(), keys, calls, estimate);
+    boolean fewGroups =
+        !requiresSingleStep && estimate.rows() < input.estimate().rows() * FEW_GROUPS_RATIO;
+    Optional<PhysicalRel> colocated = input.colocatedWithoutExchange(keys);
+    if (colocated.isPresent() && (input.placement().colocates(keys) || !fewGroups)) {
+      return planSingleStep(aggregate, colocated.get(), keys, calls, estimate);
     }
     boolean uselessPartial =
         !keys.isEmpty() && estimate.rows() > input.estimate().rows() * USELESS_PARTIAL_GROUP_RATIO;
-    if (wholeOnly || uselessPartial) {
+    if (requiresSingleStep || uselessPartial) {
       PhysicalRel exchanged =
           keys.isEmpty() ? fragments.gather(input, List.of()) : fragments.hash(input, keys);
       return planSingleStep(aggregate, exchanged, keys, calls, estimate);
@@ -117,16 +118,16 @@ final class AggregatePlanner {
     List<AggregateCall> finalCalls = new ArrayList<>();
     for (int i = 0; i < calls.size(); i++) {
       AggregateCall call = calls.get(i);
-      List<Integer> state = new ArrayList<>();
+      List<Integer> stateColumns = new ArrayList<>();
       for (DataType type : intermediateTypes(call)) {
-        state.add(partialTypes.size());
+        stateColumns.add(partialTypes.size());
         partialTypes.add(type);
         partialNames.add(names.get(keys.size() + i));
       }
       finalCalls.add(
           new AggregateCall(
               call.function(),
-              state,
+              stateColumns,
               call.argumentTypes(),
               false,
               OptionalInt.empty(),
@@ -139,9 +140,12 @@ final class AggregatePlanner {
             fragments.nextId(), input.node(), AggregateStep.PARTIAL, keys, calls, partialTypes);
     fragments.describe(
         partial, new io.nyala.planner.fragment.NodeDetail(partialNames, partialRows, List.of()));
-    PhysicalRel half = new PhysicalRel(partial, Placement.withoutKeys(input.placement()), estimate);
+    PhysicalRel partialRel =
+        new PhysicalRel(partial, Placement.withoutKeys(input.placement()), estimate);
     PhysicalRel exchanged =
-        keys.isEmpty() ? fragments.gather(half, List.of()) : fragments.hash(half, finalKeys);
+        keys.isEmpty()
+            ? fragments.gather(partialRel, List.of())
+            : fragments.hash(partialRel, finalKeys);
     PlanNode node =
         new PlanNode.Aggregate(
             fragments.nextId(),

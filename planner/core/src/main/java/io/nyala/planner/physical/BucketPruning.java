@@ -80,9 +80,9 @@ final class BucketPruning {
     List<List<Literal>> extended = new ArrayList<>();
     for (List<Literal> combination : combinations) {
       for (Literal value : values) {
-        List<Literal> longer = new ArrayList<>(combination);
-        longer.add(value);
-        extended.add(longer);
+        List<Literal> extendedCombination = new ArrayList<>(combination);
+        extendedCombination.add(value);
+        extended.add(extendedCombination);
       }
     }
     return extended;

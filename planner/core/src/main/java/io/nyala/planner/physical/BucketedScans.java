@@ -28,13 +28,13 @@ final class BucketedScans {
   }
 
   /**
-   * @param chosen the buckets that remain after pruning; empty if all remain
+   * @param remainingBuckets the buckets that remain after pruning; empty if all remain
    * @param columns the names of the scan's columns
    */
   Placement placement(
       TableSnapshot table,
       List<PartitionSnapshot> partitions,
-      Optional<Set<Integer>> chosen,
+      Optional<Set<Integer>> remainingBuckets,
       List<String> columns) {
     if (settings.isDisabled(PHASE_NAME)
         || table.buckets().isEmpty()
@@ -42,14 +42,18 @@ final class BucketedScans {
       return Placement.SOURCE;
     }
     BucketSpec buckets = table.buckets().get();
-    boolean comparable =
+    boolean hasHashableKeys =
         table.columns().stream()
             .filter(column -> buckets.columns().contains(column.name()))
             .allMatch(column -> BucketSpec.keepsEqualValuesTogether(column.type()));
     List<Integer> positions = new ArrayList<>();
     buckets.columns().forEach(column -> positions.add(columns.indexOf(column)));
-    boolean busy = chosen.map(Set::size).orElse(buckets.count()) >= settings.executors();
-    return busy && comparable && !positions.contains(-1) && catalog.isBucketed(table, partitions)
+    boolean hasEnoughBuckets =
+        remainingBuckets.map(Set::size).orElse(buckets.count()) >= settings.executors();
+    return hasEnoughBuckets
+            && hasHashableKeys
+            && !positions.contains(-1)
+            && catalog.isBucketed(table, partitions)
         ? new Placement.Source(Placement.keys(positions), buckets.count())
         : Placement.SOURCE;
   }

@@ -48,23 +48,23 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
       }
     }
     int firstRight = leftCount + left.size();
-    IntUnaryOperator places = index -> index < leftCount ? index : index + left.size();
+    IntUnaryOperator remapField = index -> index < leftCount ? index : index + left.size();
     List<RexNode> replaced = new ArrayList<>();
     for (RexNode conjunct : conjuncts) {
       if (!comparesSides(conjunct, leftCount)) {
-        replaced.add(RelNodes.shift(conjunct, places));
+        replaced.add(RelNodes.shift(conjunct, remapField));
         continue;
       }
       List<RexNode> columns = new ArrayList<>();
       for (RexNode operand : ((RexCall) conjunct).getOperands()) {
-        int place =
+        int position =
             isLeft(operand, leftCount)
                 ? leftCount + left.indexOf(operand)
                 : firstRight + rightCount + right.indexOf(relativeToOwnSide(operand, leftCount));
         columns.add(
             needsOwnColumn(operand)
-                ? new RexInputRef(place, operand.getType())
-                : RelNodes.shift(operand, places));
+                ? new RexInputRef(position, operand.getType())
+                : RelNodes.shift(operand, remapField));
       }
       replaced.add(((RexCall) conjunct).clone(conjunct.getType(), columns));
     }
@@ -87,12 +87,12 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
    * expression over the other side.
    */
   private static boolean comparesSides(RexNode conjunct, int leftCount) {
-    boolean byOrder =
+    boolean isRangeComparison =
         switch (conjunct.getKind()) {
           case LESS_THAN, LESS_THAN_OR_EQUAL, GREATER_THAN, GREATER_THAN_OR_EQUAL -> true;
           default -> false;
         };
-    if (!byOrder || !ExpressionTraits.isMovable(conjunct)) {
+    if (!isRangeComparison || !ExpressionTraits.isMovable(conjunct)) {
       return false;
     }
     ImmutableBitSet left = ImmutableBitSet.range(leftCount);

@@ -76,20 +76,20 @@ final class ExpressionStages {
       return new StagedExpressions(input, expressions);
     }
     int columns = input.outputTypes().size();
-    Splitter counted = new Splitter(columns, List.of());
-    expressions.forEach(counted::split);
+    Splitter countingSplitter = new Splitter(columns, List.of());
+    expressions.forEach(countingSplitter::split);
     // The first pass only counts the columns of each stage. This pass uses their final positions.
-    Splitter cut = new Splitter(columns, counted.stages);
-    List<Expression> rest = expressions.stream().map(cut::split).toList();
-    PlanNode below = input;
-    for (List<Expression> parts : cut.stages) {
-      List<Expression> stageColumns = columnReferences(below.outputTypes());
+    Splitter splitter = new Splitter(columns, countingSplitter.stages);
+    List<Expression> remainder = expressions.stream().map(splitter::split).toList();
+    PlanNode stageInput = input;
+    for (List<Expression> parts : splitter.stages) {
+      List<Expression> stageColumns = columnReferences(stageInput.outputTypes());
       stageColumns.addAll(parts);
-      PlanNode stage = new PlanNode.Project(fragments.nextId(), below, stageColumns);
-      describe(stage, below, parts.size());
-      below = stage;
+      PlanNode stage = new PlanNode.Project(fragments.nextId(), stageInput, stageColumns);
+      describe(stage, stageInput, parts.size());
+      stageInput = stage;
     }
-    return new StagedExpressions(below, rest);
+    return new StagedExpressions(stageInput, remainder);
   }
 
   private static List<Expression> columnReferences(List<DataType> types) {
@@ -100,8 +100,8 @@ final class ExpressionStages {
     return columns;
   }
 
-  private void describe(PlanNode node, PlanNode below, int parts) {
-    NodeDetail detail = fragments.detail(below);
+  private void describe(PlanNode node, PlanNode stageInput, int parts) {
+    NodeDetail detail = fragments.detail(stageInput);
     List<String> names = new ArrayList<>(detail.columns());
     for (int i = 0; i < parts; i++) {
       names.add("$part" + (names.size() - detail.columns().size()));
@@ -119,12 +119,12 @@ final class ExpressionStages {
 
     /**
      * @param columns the number of columns of the input
-     * @param known the stages of the same expressions from an earlier pass; without them the number
-     *     of parts is correct, but their positions are not
+     * @param stagesOfFirstPass the stages of the same expressions from an earlier pass; without
+     *     them the number of parts is correct, but their positions are not
      */
-    Splitter(int columns, List<List<Expression>> known) {
+    Splitter(int columns, List<List<Expression>> stagesOfFirstPass) {
       int next = columns;
-      for (List<Expression> parts : known) {
+      for (List<Expression> parts : stagesOfFirstPass) {
         firstColumnOfStage.add(next);
         next += parts.size();
       }
@@ -144,24 +144,29 @@ final class ExpressionStages {
     }
 
     /**
-     * @param always whether every row needs the value
+     * @param isAlwaysEvaluated whether every row needs the value
      */
-    private Remainder split(Expression node, boolean always) {
+    private Remainder split(Expression node, boolean isAlwaysEvaluated) {
       List<Expression> children = new ArrayList<>();
       int height = 0;
       int stage = 0;
       boolean changed = false;
       for (Expression child : node.children()) {
-        boolean needed = always && (children.isEmpty() || !isShortCircuit(node));
-        Remainder rest = split(child, needed);
-        Expression kept = rest.expression();
-        if (rest.height() == MAX_STAGE_DEPTH && canBeColumn(kept) && (needed || cannotFail(kept))) {
-          rest = new Remainder(extractPart(kept, rest.stage()), 0, rest.stage() + 1);
+        boolean isChildAlwaysEvaluated =
+            isAlwaysEvaluated && (children.isEmpty() || !isShortCircuit(node));
+        Remainder remainder = split(child, isChildAlwaysEvaluated);
+        Expression childExpression = remainder.expression();
+        if (remainder.height() == MAX_STAGE_DEPTH
+            && canBeColumn(childExpression)
+            && (isChildAlwaysEvaluated || cannotFail(childExpression))) {
+          remainder =
+              new Remainder(
+                  extractPart(childExpression, remainder.stage()), 0, remainder.stage() + 1);
         }
-        height = Math.max(height, rest.height() + 1);
-        stage = Math.max(stage, rest.stage());
-        changed |= rest.expression() != child;
-        children.add(rest.expression());
+        height = Math.max(height, remainder.height() + 1);
+        stage = Math.max(stage, remainder.stage());
+        changed |= remainder.expression() != child;
+        children.add(remainder.expression());
       }
       Expression rebuilt = changed ? ConstantFolder.withChildren(node, children) : node;
       return new Remainder(rebuilt, height, stage);

@@ -37,41 +37,44 @@ record JoinKeys(
     List<RexNode> left = new ArrayList<>();
     List<RexNode> right = new ArrayList<>();
     List<Boolean> nullSafe = new ArrayList<>();
-    List<RexNode> rest = new ArrayList<>();
+    List<RexNode> residualConjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(join.getCondition())) {
       if (conjunct.isAlwaysTrue()) {
         continue;
       }
-      boolean equals = conjunct.getKind() == SqlKind.EQUALS;
-      boolean same = conjunct.getKind() == SqlKind.IS_NOT_DISTINCT_FROM;
-      if (!(equals || same) || !ExpressionTraits.isMovable(conjunct)) {
-        rest.add(conjunct);
+      boolean isEquality = conjunct.getKind() == SqlKind.EQUALS;
+      boolean isNullSafe = conjunct.getKind() == SqlKind.IS_NOT_DISTINCT_FROM;
+      if (!(isEquality || isNullSafe) || !ExpressionTraits.isMovable(conjunct)) {
+        residualConjuncts.add(conjunct);
         continue;
       }
       RexNode a = ((RexCall) conjunct).getOperands().get(0);
       RexNode b = ((RexCall) conjunct).getOperands().get(1);
       ImmutableBitSet aFields = RelOptUtil.InputFinder.bits(a);
       ImmutableBitSet bFields = RelOptUtil.InputFinder.bits(b);
-      boolean straight =
+      boolean isLeftFirst =
           readsOnlySide(aFields, leftFields, true) && readsOnlySide(bFields, leftFields, false);
-      boolean crossed =
+      boolean isRightFirst =
           readsOnlySide(bFields, leftFields, true) && readsOnlySide(aFields, leftFields, false);
       Optional<DataType> type =
           commonType(RelTypes.toDataType(a.getType()), RelTypes.toDataType(b.getType()));
-      if (!(straight || crossed) || type.isEmpty()) {
-        rest.add(conjunct);
+      if (!(isLeftFirst || isRightFirst) || type.isEmpty()) {
+        residualConjuncts.add(conjunct);
         continue;
       }
-      left.add(builder.cast(straight ? a : b, type.get()));
+      left.add(builder.cast(isLeftFirst ? a : b, type.get()));
       right.add(
-          builder.cast(RelNodes.shift(straight ? b : a, index -> index - leftCount), type.get()));
-      nullSafe.add(same);
+          builder.cast(
+              RelNodes.shift(isLeftFirst ? b : a, index -> index - leftCount), type.get()));
+      nullSafe.add(isNullSafe);
     }
     return new JoinKeys(
         left,
         right,
         nullSafe,
-        rest.isEmpty() ? Optional.empty() : Optional.of(RexUtil.composeConjunction(builder, rest)));
+        residualConjuncts.isEmpty()
+            ? Optional.empty()
+            : Optional.of(RexUtil.composeConjunction(builder, residualConjuncts)));
   }
 
   private static boolean readsOnlySide(

@@ -64,26 +64,26 @@ final class JoinPlanner {
     List<Integer> keyIndexes(List<List<Integer>> placedBy) {
       IndexedList<Integer> positions = new IndexedList<>();
       keys.forEach(positions::append);
-      List<Integer> numbers = new ArrayList<>();
+      List<Integer> keyPositions = new ArrayList<>();
       for (List<Integer> columns : placedBy) {
-        numbers.add(
+        keyPositions.add(
             columns.stream()
                 .mapToInt(positions::indexOf)
                 .filter(number -> number >= 0)
                 .min()
                 .orElseThrow());
       }
-      return numbers;
+      return keyPositions;
     }
   }
 
   PhysicalRel plan(Join join) {
     JoinKeys keys = JoinKeys.of(join);
-    boolean scalar =
+    boolean hasSingleRowSide =
         planner.estimate(join.getLeft()).rows() <= 1
             || planner.estimate(join.getRight()).rows() <= 1;
     ComparedColumns compared =
-        scalar
+        hasSingleRowSide
             // precomputing operands saves nothing with a single row
             ? new ComparedColumns(List.of(), List.of(), keys.residual())
             : ComparedColumns.of(join, keys);
@@ -93,20 +93,20 @@ final class JoinPlanner {
     boolean swap = shouldSwapInputs(kind, left.rel(), right.rel(), keys.left().isEmpty());
     Side probe = swap ? right : left;
     Side build = swap ? left : right;
-    JoinKind planned = swap ? swappedKind(kind) : kind;
-    DistributedSides distributed = distribute(planned, probe, build, keys);
-    PlanNode node = joinNode(planned, distributed, keys, compared, swap);
+    JoinKind plannedKind = swap ? swappedKind(kind) : kind;
+    DistributedSides distributed = distribute(plannedKind, probe, build, keys);
+    PlanNode node = joinNode(plannedKind, distributed, keys, compared, swap);
     RelEstimate estimate = planner.estimate(join);
     fragments.describe(
         node,
         new NodeDetail(
-            columnNames(join, planned, distributed, swap),
+            columnNames(join, plannedKind, distributed, swap),
             estimate.rows(),
             List.of(distributed.explainNote())));
     Placement placement =
-        planned == JoinKind.INNER ? withEqualKeys(distributed) : distributed.placement();
+        plannedKind == JoinKind.INNER ? withEqualKeys(distributed) : distributed.placement();
     PhysicalRel joined = new PhysicalRel(node, placement, estimate);
-    return restoreOutput(join, joined, planned, distributed, swap);
+    return restoreOutput(join, joined, plannedKind, distributed, swap);
   }
 
   /**
@@ -226,8 +226,8 @@ final class JoinPlanner {
     boolean noKeys = keys.left().isEmpty();
     boolean outputsBuildRowsAlone = returnsUnmatchedBuildRows(kind);
     boolean mustBroadcast = noKeys || kind == JoinKind.LEFT_MARK;
-    boolean together = probe.rel().isSingle() && (build.rel().isSingle() || mustBroadcast);
-    if (together || (outputsBuildRowsAlone && noKeys)) {
+    boolean runsInSingleTask = probe.rel().isSingle() && (build.rel().isSingle() || mustBroadcast);
+    if (runsInSingleTask || (outputsBuildRowsAlone && noKeys)) {
       return gatherBothSides(probe, build);
     }
     Optional<DistributedSides> bucketed =
@@ -278,16 +278,20 @@ final class JoinPlanner {
       return Optional.empty();
     }
     if (buildBytes < probeBytes && left.isPresent() && left.get().canReceive(build)) {
-      Bucketing to = left.get();
+      Bucketing target = left.get();
       return Optional.of(
           bucketedSides(
-              kind, to.readByBucket(probe, to.count()), to.sendToBuckets(build, fragments)));
+              kind,
+              target.readByBucket(probe, target.count()),
+              target.sendToBuckets(build, fragments)));
     }
     if (probeBytes < buildBytes && right.isPresent() && right.get().canReceive(probe)) {
-      Bucketing to = right.get();
+      Bucketing target = right.get();
       return Optional.of(
           bucketedSides(
-              kind, to.sendToBuckets(probe, fragments), to.readByBucket(build, to.count())));
+              kind,
+              target.sendToBuckets(probe, fragments),
+              target.readByBucket(build, target.count())));
     }
     return Optional.empty();
   }
@@ -304,15 +308,15 @@ final class JoinPlanner {
       Placement.Bucketed buckets =
           placement instanceof Placement.Source source
               ? source.bucketed()
-              : placement instanceof Placement.Bucketed claimed ? claimed : null;
+              : placement instanceof Placement.Bucketed alreadyBucketed ? alreadyBucketed : null;
       if (buckets == null || !buckets.colocates(side.keys())) {
         return Optional.empty();
       }
-      List<Integer> numbers = side.keyIndexes(buckets.keys());
+      List<Integer> keyPositions = side.keyIndexes(buckets.keys());
       return Optional.of(
           new Bucketing(
-              numbers,
-              numbers.stream().map(side.keys()::get).map(side.rel().types()::get).toList(),
+              keyPositions,
+              keyPositions.stream().map(side.keys()::get).map(side.rel().types()::get).toList(),
               buckets.buckets()));
     }
 
@@ -328,11 +332,11 @@ final class JoinPlanner {
 
     Side readByBucket(Side side, int buckets) {
       PhysicalRel rel = side.rel();
-      List<List<Integer>> inPlace =
+      List<List<Integer>> bucketKeys =
           rel.placement() instanceof Placement.Source source
               ? source.keys()
               : ((Placement.Bucketed) rel.placement()).keys();
-      return side.withRel(rel.withPlacement(new Placement.Bucketed(inPlace, buckets)));
+      return side.withRel(rel.withPlacement(new Placement.Bucketed(bucketKeys, buckets)));
     }
 
     /**
@@ -447,9 +451,9 @@ final class JoinPlanner {
         compared
             .condition()
             .map(
-                rest ->
+                condition ->
                     rex.translate(
-                        rest,
+                        condition,
                         field -> {
                           boolean isLeft = field < leftFields;
                           int column = isLeft ? field : field - leftFields;

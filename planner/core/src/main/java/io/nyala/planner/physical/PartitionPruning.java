@@ -35,16 +35,16 @@ final class PartitionPruning {
       List<Expression> conjuncts,
       List<String> scanColumns) {
     List<String> keys = partitionColumns.stream().map(Column::name).toList();
-    List<Expression> onKeys =
+    List<Expression> partitionConjuncts =
         conjuncts.stream().filter(conjunct -> readsOnlyKeys(conjunct, scanColumns, keys)).toList();
-    if (onKeys.isEmpty()) {
+    if (partitionConjuncts.isEmpty()) {
       return partitions;
     }
-    List<PartitionSnapshot> kept = partitions;
-    for (Expression conjunct : onKeys) {
-      kept = prune(kept, conjunct, scanColumns, keys);
+    List<PartitionSnapshot> remaining = partitions;
+    for (Expression conjunct : partitionConjuncts) {
+      remaining = prune(remaining, conjunct, scanColumns, keys);
     }
-    return kept;
+    return remaining;
   }
 
   /**
@@ -58,38 +58,39 @@ final class PartitionPruning {
       List<String> keys) {
     List<String> names = new ArrayList<>();
     collectColumnNames(conjunct, columns, names);
-    List<String> read = names.stream().distinct().toList();
-    int[] positions = read.stream().mapToInt(keys::indexOf).toArray();
-    Map<List<Literal>, Integer> numbers = new LinkedHashMap<>();
+    List<String> readColumns = names.stream().distinct().toList();
+    int[] positions = readColumns.stream().mapToInt(keys::indexOf).toArray();
+    Map<List<Literal>, Integer> combinationIndexes = new LinkedHashMap<>();
     int[] combinations = new int[partitions.size()];
     for (int i = 0; i < combinations.length; i++) {
       List<Literal> values = new ArrayList<>(positions.length);
       for (int position : positions) {
         values.add(partitions.get(i).values().get(position));
       }
-      combinations[i] = numbers.computeIfAbsent(values, v -> numbers.size());
+      combinations[i] = combinationIndexes.computeIfAbsent(values, v -> combinationIndexes.size());
     }
-    BitSet possible =
-        new PartitionValueIndex(interpreter, columns, read, List.copyOf(numbers.keySet()))
+    BitSet possibleCombinations =
+        new PartitionValueIndex(
+                interpreter, columns, readColumns, List.copyOf(combinationIndexes.keySet()))
             .possibleMatches(conjunct);
     return IntStream.range(0, combinations.length)
-        .filter(i -> possible.get(combinations[i]))
+        .filter(i -> possibleCombinations.get(combinations[i]))
         .mapToObj(partitions::get)
         .toList();
   }
 
   /** Returns whether the expression reads at least one column and reads only partition columns. */
   static boolean readsOnlyKeys(Expression expression, List<String> columns, List<String> keys) {
-    List<String> read = new ArrayList<>();
-    collectColumnNames(expression, columns, read);
-    return !read.isEmpty() && keys.containsAll(read);
+    List<String> readColumns = new ArrayList<>();
+    collectColumnNames(expression, columns, readColumns);
+    return !readColumns.isEmpty() && keys.containsAll(readColumns);
   }
 
   private static void collectColumnNames(
-      Expression expression, List<String> columns, List<String> read) {
+      Expression expression, List<String> columns, List<String> readColumns) {
     if (expression instanceof ColumnReference reference) {
-      read.add(columns.get(reference.index()));
+      readColumns.add(columns.get(reference.index()));
     }
-    expression.children().forEach(child -> collectColumnNames(child, columns, read));
+    expression.children().forEach(child -> collectColumnNames(child, columns, readColumns));
   }
 }

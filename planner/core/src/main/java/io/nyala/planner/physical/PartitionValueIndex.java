@@ -62,34 +62,34 @@ final class PartitionValueIndex {
   }
 
   /**
-   * @param open the combinations to consider; this set is not modified
+   * @param candidates the combinations to consider; this set is not modified
    */
-  private BitSet possibleMatches(Expression condition, BitSet open) {
+  private BitSet possibleMatches(Expression condition, BitSet candidates) {
     if (condition instanceof Special special && special.form() == Form.AND) {
-      BitSet kept = open;
+      BitSet remaining = candidates;
       for (Expression conjunct : special.arguments()) {
-        kept = kept.isEmpty() ? kept : possibleMatches(conjunct, kept);
+        remaining = remaining.isEmpty() ? remaining : possibleMatches(conjunct, remaining);
       }
-      return kept;
+      return remaining;
     }
     if (condition instanceof Special special && special.form() == Form.OR) {
-      BitSet left = (BitSet) open.clone();
+      BitSet unmatched = (BitSet) candidates.clone();
       for (Expression disjunct : special.arguments()) {
-        if (!left.isEmpty()) {
-          left.andNot(possibleMatches(disjunct, left));
+        if (!unmatched.isEmpty()) {
+          unmatched.andNot(possibleMatches(disjunct, unmatched));
         }
       }
-      BitSet found = (BitSet) open.clone();
-      found.andNot(left);
+      BitSet found = (BitSet) candidates.clone();
+      found.andNot(unmatched);
       return found;
     }
-    BitSet compared = matchComparison(condition, open);
+    BitSet compared = matchComparison(condition, candidates);
     if (compared != null) {
-      compared.and(open);
+      compared.and(candidates);
       return compared;
     }
     BitSet found = new BitSet();
-    open.stream().filter(i -> mayBeTrue(condition, combinations.get(i))).forEach(found::set);
+    candidates.stream().filter(i -> mayBeTrue(condition, combinations.get(i))).forEach(found::set);
     return found;
   }
 
@@ -97,7 +97,7 @@ final class PartitionValueIndex {
    * Returns the combinations for which a comparison or {@code column IN (…)} is true; null for
    * other conditions.
    */
-  private @Nullable BitSet matchComparison(Expression condition, BitSet open) {
+  private @Nullable BitSet matchComparison(Expression condition, BitSet candidates) {
     List<Expression> operands = condition.children();
     if (operands.size() < 2
         || !(operands.get(0) instanceof ColumnReference column)
@@ -115,7 +115,7 @@ final class PartitionValueIndex {
       return withValueIn(key, operands.subList(1, 2));
     }
     return ((Literal) operands.get(1)).value() instanceof Long bound
-        ? withValueInRange(key, call.name(), bound, open)
+        ? withValueInRange(key, call.name(), bound, candidates)
         : null;
   }
 
@@ -142,8 +142,9 @@ final class PartitionValueIndex {
     return index;
   }
 
-  private @Nullable BitSet withValueInRange(int key, String operator, long bound, BitSet open) {
-    @Nullable LongPredicate fits =
+  private @Nullable BitSet withValueInRange(
+      int key, String operator, long bound, BitSet candidates) {
+    @Nullable LongPredicate isInRange =
         switch (operator) {
           case "<" -> value -> value < bound;
           case "<=" -> value -> value <= bound;
@@ -151,12 +152,12 @@ final class PartitionValueIndex {
           case ">=" -> value -> value >= bound;
           default -> null;
         };
-    if (fits == null) {
+    if (isInRange == null) {
       return null;
     }
     BitSet found = new BitSet();
-    for (int i = open.nextSetBit(0); i >= 0; i = open.nextSetBit(i + 1)) {
-      if (combinations.get(i).get(key).value() instanceof Long value && fits.test(value)) {
+    for (int i = candidates.nextSetBit(0); i >= 0; i = candidates.nextSetBit(i + 1)) {
+      if (combinations.get(i).get(key).value() instanceof Long value && isInRange.test(value)) {
         found.set(i);
       }
     }

@@ -88,7 +88,7 @@ public final class PhysicalPlanner {
     RelNode rows =
         write.map(spec -> WritePlanner.withOneDefaultPartition(query, spec)).orElse(query);
     RelNode optimized = optimizer.optimize(rows, views);
-    SharedSubtrees common =
+    SharedSubtrees sharedSubtrees =
         settings.isDisabled("common-parts")
             ? SharedSubtrees.none(estimator)
             : SharedSubtrees.of(optimized, estimator);
@@ -101,7 +101,7 @@ public final class PhysicalPlanner {
             selection,
             new BucketPruning(interpreter),
             new BucketedScans(context.catalog(), settings));
-    RelPlanner planner = new RelPlanner(fragments, estimator, rex, scans, common, settings);
+    RelPlanner planner = new RelPlanner(fragments, estimator, rex, scans, sharedSubtrees, settings);
     PhysicalRel root;
     if (write.isPresent()) {
       root =

@@ -86,11 +86,11 @@ final class RelPlanner {
     if (ordered || !sharedSubtrees.isShared(rel)) {
       return planUnshared(rel, ordered);
     }
-    int number = sharedSubtrees.structureId(rel);
-    FragmentBuilder.SharedRel shared = sharedRels.get(number);
+    int subtreeId = sharedSubtrees.structureId(rel);
+    FragmentBuilder.SharedRel shared = sharedRels.get(subtreeId);
     if (shared == null) {
       shared = fragments.share(planUnshared(rel, false));
-      sharedRels.put(number, shared);
+      sharedRels.put(subtreeId, shared);
     }
     return fragments.addReader(shared);
   }
@@ -234,13 +234,13 @@ final class RelPlanner {
   }
 
   private PhysicalRel planRowsByGroup(RowsByGroup rows) {
-    PhysicalRel spread = plan(rows.getInput(), false);
+    PhysicalRel inputBeforeExchange = plan(rows.getInput(), false);
     PhysicalRel input =
         rows.keys().isEmpty()
-            ? fragments.gather(spread, List.of())
-            : spread
+            ? fragments.gather(inputBeforeExchange, List.of())
+            : inputBeforeExchange
                 .colocatedWithoutExchange(rows.keys())
-                .orElseGet(() -> fragments.hash(spread, rows.keys()));
+                .orElseGet(() -> fragments.hash(inputBeforeExchange, rows.keys()));
     RelEstimate estimate = estimate(rows);
     PlanNode node = new PlanNode.GroupedRows(fragments.nextId(), input.node(), rows.keys());
     return input.with(describe(node, rows.getRowType(), estimate.rows(), List.of()), estimate);
@@ -335,8 +335,8 @@ final class RelPlanner {
    */
   private static boolean isBucketedAs(PhysicalRel input, PhysicalRel first) {
     return input.placement() instanceof Placement.Bucketed buckets
-        && first.placement() instanceof Placement.Bucketed others
-        && buckets.buckets() == others.buckets();
+        && first.placement() instanceof Placement.Bucketed firstBuckets
+        && buckets.buckets() == firstBuckets.buckets();
   }
 
   /**
@@ -345,7 +345,7 @@ final class RelPlanner {
    */
   private static Placement combinedPlacement(List<PhysicalRel> inputs) {
     Placement first = inputs.get(0).placement();
-    boolean same = inputs.stream().allMatch(input -> input.placement().equals(first));
-    return same ? first : Placement.withoutKeys(first);
+    boolean haveSamePlacement = inputs.stream().allMatch(input -> input.placement().equals(first));
+    return haveSamePlacement ? first : Placement.withoutKeys(first);
   }
 }

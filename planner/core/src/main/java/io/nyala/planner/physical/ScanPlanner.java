@@ -124,9 +124,9 @@ final class ScanPlanner {
     List<Expression> conjuncts = conjuncts(scan, owner, policyConjuncts);
     List<PartitionSnapshot> partitions = selection.partitions(table, conjuncts, names);
     // The plan must not reveal whether a table with a row filter has any matching partition.
-    boolean none = partitions.isEmpty() && !owner.hasRowFilter();
-    Optional<Set<Integer>> chosen = bucketPruning.prune(table, conjuncts, names);
-    if (none || chosen.map(Set::isEmpty).orElse(false)) {
+    boolean hasNoPartitions = partitions.isEmpty() && !owner.hasRowFilter();
+    Optional<Set<Integer>> remainingBuckets = bucketPruning.prune(table, conjuncts, names);
+    if (hasNoPartitions || remainingBuckets.map(Set::isEmpty).orElse(false)) {
       return emptyResult(scan, planner);
     }
     List<Expression> pushed =
@@ -144,21 +144,22 @@ final class ScanPlanner {
     PlanNode node =
         new PlanNode.TableScan(fragments.nextId(), table.name().toString(), spec, owner.decision());
     int total = selection.partitionsTotal(table);
-    boolean rowIds = spec.output().stream().anyMatch(column -> column.is(VirtualColumn.ROW__ID));
-    scans.add(new PlannedScan(node.id(), table, partitions, total, chosen, rowIds));
+    boolean readsRowIds =
+        spec.output().stream().anyMatch(column -> column.is(VirtualColumn.ROW__ID));
+    scans.add(new PlannedScan(node.id(), table, partitions, total, remainingBuckets, readsRowIds));
     RelEstimate estimate = selection.storedScan(scan, partitions);
     fragments.describe(
         node,
         new NodeDetail(
             names,
             estimate.rows(),
-            pruningNotes(table, spec.output(), partitions.size(), total, chosen)));
+            pruningNotes(table, spec.output(), partitions.size(), total, remainingBuckets)));
     // The user can see exchanges outside of the protected scan, so they must not depend on the
     // partitions that the row filter leaves.
     Placement placement =
         owner.hasRowFilter()
             ? Placement.SOURCE
-            : bucketedScans.placement(table, partitions, chosen, names);
+            : bucketedScans.placement(table, partitions, remainingBuckets, names);
     return new PhysicalRel(node, placement, estimate);
   }
 
@@ -167,7 +168,7 @@ final class ScanPlanner {
       List<ScanColumn> columns,
       int partitions,
       int total,
-      Optional<Set<Integer>> chosen) {
+      Optional<Set<Integer>> remainingBuckets) {
     List<String> notes = new ArrayList<>();
     List<String> paths = new ArrayList<>();
     for (ScanColumn column : columns) {
@@ -181,8 +182,8 @@ final class ScanPlanner {
     if (table.isPartitioned()) {
       notes.add("partitions " + partitions + "/" + total);
     }
-    if (chosen.isPresent() && table.buckets().isPresent()) {
-      notes.add("buckets " + chosen.get().size() + "/" + table.buckets().get().count());
+    if (remainingBuckets.isPresent() && table.buckets().isPresent()) {
+      notes.add("buckets " + remainingBuckets.get().size() + "/" + table.buckets().get().count());
     }
     return notes;
   }
@@ -206,18 +207,18 @@ final class ScanPlanner {
 
   private static List<ScanColumn> scanColumns(StoredScan scan) {
     List<ScanColumn> output = new ArrayList<>();
-    int stored = scan.table().columns().size();
-    int all = scan.table().allColumns().size();
+    int storedColumnCount = scan.table().columns().size();
+    int tableColumnCount = scan.table().allColumns().size();
     for (int i = 0; i < scan.columns().size(); i++) {
       int position = scan.columns().get(i);
       Column column = scan.column(i);
       Origin origin = Origin.STORED;
-      if (position >= all) {
+      if (position >= tableColumnCount) {
         origin = Origin.VIRTUAL;
         position = 0;
-      } else if (position >= stored) {
+      } else if (position >= storedColumnCount) {
         origin = Origin.PARTITION_KEY;
-        position -= stored;
+        position -= storedColumnCount;
       }
       output.add(
           new ScanColumn(column.name(), column.type(), origin, position, scan.parts().get(i)));
@@ -239,10 +240,10 @@ final class ScanPlanner {
     scan.getRowType().getFieldNames().forEach(names::append);
     List<RelDataTypeField> fields = owner.getRowType().getFieldList();
     for (RexNode conjunct : owner.pushed()) {
-      boolean here =
+      boolean readsOnlyScanColumns =
           RelOptUtil.InputFinder.bits(conjunct).toList().stream()
               .allMatch(field -> names.indexOf(fields.get(field).getName()) >= 0);
-      if (here) {
+      if (readsOnlyScanColumns) {
         conjuncts.add(rex.translate(conjunct, field -> names.indexOf(fields.get(field).getName())));
       }
     }

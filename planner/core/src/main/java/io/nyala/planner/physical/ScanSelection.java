@@ -106,26 +106,26 @@ final class ScanSelection implements TableEstimates {
   private RelEstimate estimate(
       TableSnapshot table, List<PartitionSnapshot> partitions, List<RelDataTypeField> fields) {
     List<String> names = fields.stream().map(RelDataTypeField::getName).toList();
-    TableStatistics known = statistics(table, partitions, names);
+    TableStatistics tableStatistics = statistics(table, partitions, names);
     RelEstimate widths = defaultEstimate(fields);
     double rows;
-    if (known.rows().isPresent()) {
-      rows = known.rows().getAsLong();
-    } else if (known.bytes().isPresent()) {
-      rows = known.bytes().getAsLong() * ASSUMED_COMPRESSION_RATIO / storedWidth(table);
+    if (tableStatistics.rows().isPresent()) {
+      rows = tableStatistics.rows().getAsLong();
+    } else if (tableStatistics.bytes().isPresent()) {
+      rows = tableStatistics.bytes().getAsLong() * ASSUMED_COMPRESSION_RATIO / storedWidth(table);
     } else {
       rows = partitions.isEmpty() ? 0 : DEFAULT_ROWS;
     }
     List<ColumnEstimate> columns = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      ColumnStatistics column = known.columns().get(names.get(i));
+      ColumnStatistics column = tableStatistics.columns().get(names.get(i));
       columns.add(
           column == null
               ? estimatePartitionColumn(table, partitions, names.get(i), widths.columns().get(i))
               : ColumnStatisticsConverter.column(
                   column, rows, widths.columns().get(i).widthBytes()));
     }
-    return new RelEstimate(rows, columns, known.rows().isPresent()).withCommonOrigin();
+    return new RelEstimate(rows, columns, tableStatistics.rows().isPresent()).withCommonOrigin();
   }
 
   /** Estimates a partition column. Its values are known from the partition list. */
@@ -133,17 +133,17 @@ final class ScanSelection implements TableEstimates {
       TableSnapshot table,
       List<PartitionSnapshot> partitions,
       String name,
-      ColumnEstimate otherwise) {
+      ColumnEstimate fallback) {
     for (int i = 0; i < table.partitionColumns().size(); i++) {
       if (table.partitionColumns().get(i).name().equals(name)) {
         int key = i;
         long distinct =
             partitions.stream().map(partition -> partition.values().get(key)).distinct().count();
         return new ColumnEstimate(
-            Math.max(1, distinct), 0, Double.NaN, Double.NaN, otherwise.widthBytes());
+            Math.max(1, distinct), 0, Double.NaN, Double.NaN, fallback.widthBytes());
       }
     }
-    return otherwise;
+    return fallback;
   }
 
   private static double storedWidth(TableSnapshot table) {
@@ -157,13 +157,13 @@ final class ScanSelection implements TableEstimates {
   private TableStatistics statistics(
       TableSnapshot table, List<PartitionSnapshot> partitions, List<String> names) {
     Set<String> columns = table.columns().stream().map(Column::name).collect(Collectors.toSet());
-    List<String> stored = names.stream().filter(columns::contains).toList();
+    List<String> storedColumns = names.stream().filter(columns::contains).toList();
     return statistics.computeIfAbsent(
         List.of(
             table.name(),
             table.snapshotId(),
             partitions.stream().map(PartitionSnapshot::name).toList(),
-            stored),
-        key -> catalog.statistics(table, partitions, stored));
+            storedColumns),
+        key -> catalog.statistics(table, partitions, storedColumns));
   }
 }

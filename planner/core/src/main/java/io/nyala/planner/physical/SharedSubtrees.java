@@ -89,12 +89,12 @@ final class SharedSubtrees {
 
   /** Returns an id that is the same for all nodes that produce the same rows. */
   int structureId(RelNode rel) {
-    Integer known = idsByNode.get(rel);
-    if (known == null) {
-      known = idsByStructure.computeIfAbsent(structureKey(rel), key -> idsByStructure.size());
-      idsByNode.put(rel, known);
+    Integer id = idsByNode.get(rel);
+    if (id == null) {
+      id = idsByStructure.computeIfAbsent(structureKey(rel), key -> idsByStructure.size());
+      idsByNode.put(rel, id);
     }
-    return known;
+    return id;
   }
 
   /**

@@ -59,8 +59,9 @@ final class SortPlanner {
     }
     PhysicalRel sorted = planSort(sort, input, keys, limited, offsetPlusCount(offset, count));
     PhysicalRel merged = fragments.gather(sorted, keys);
-    boolean cut = offset > 0 || (limited && (!input.isSingle() || !isTopN(sorted, count)));
-    return cut ? limitNode(sort, merged, offset, count, estimate) : merged;
+    boolean needsLimitNode =
+        offset > 0 || (limited && (!input.isSingle() || !isTopN(sorted, count)));
+    return needsLimitNode ? limitNode(sort, merged, offset, count, estimate) : merged;
   }
 
   /**
@@ -78,11 +79,13 @@ final class SortPlanner {
    */
   PhysicalRel distributeAndSortPerTask(DistributeAndSort arrangement, boolean sorted) {
     PhysicalRel input = planner.plan(arrangement.getInput(), false);
-    boolean there =
+    boolean isAlreadyPartitioned =
         input.placement() instanceof Placement.Hashed hashed
             && hashed.isPartitionedBy(arrangement.keys());
     PhysicalRel hashed =
-        arrangement.keys().isEmpty() || there ? input : fragments.hash(input, arrangement.keys());
+        arrangement.keys().isEmpty() || isAlreadyPartitioned
+            ? input
+            : fragments.hash(input, arrangement.keys());
     List<SortKey> keys = keys(arrangement.collation().getFieldCollations());
     if (!sorted || keys.isEmpty()) {
       return hashed;
@@ -127,9 +130,9 @@ final class SortPlanner {
     return count > Long.MAX_VALUE - offset ? Long.MAX_VALUE : offset + count;
   }
 
-  private static long literalOrDefault(@Nullable RexNode rex, long otherwise) {
+  private static long literalOrDefault(@Nullable RexNode rex, long defaultValue) {
     if (rex == null) {
-      return otherwise;
+      return defaultValue;
     }
     if (rex instanceof RexLiteral literal) {
       BigDecimal value = literal.getValueAs(BigDecimal.class);

@@ -139,17 +139,17 @@ final class WindowPlanner {
       List<RexOver> overs,
       WindowColumns columns,
       List<String> names) {
-    PhysicalRel together = colocatePartitions(input, group.partition());
+    PhysicalRel colocated = colocatePartitions(input, group.partition());
     List<WindowCall> calls = new ArrayList<>();
     for (RexOver over : overs) {
-      calls.add(translateCall(over, columns, together.types()));
+      calls.add(translateCall(over, columns, colocated.types()));
       names.add("w" + names.size());
     }
     PlanNode node =
         new PlanNode.Window(
-            fragments.nextId(), together.node(), group.partition(), group.order(), calls);
+            fragments.nextId(), colocated.node(), group.partition(), group.order(), calls);
     fragments.describe(node, new NodeDetail(names, input.estimate().rows(), List.of()));
-    return together.with(node, input.estimate());
+    return colocated.with(node, input.estimate());
   }
 
   private PhysicalRel colocatePartitions(PhysicalRel input, List<Integer> partition) {

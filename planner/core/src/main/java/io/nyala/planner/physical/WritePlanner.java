@@ -55,9 +55,9 @@ final class WritePlanner {
   }
 
   /**
-   * @param arranged whether the query ends with DISTRIBUTE BY or SORT BY
+   * @param hasExplicitDistribution whether the query ends with DISTRIBUTE BY or SORT BY
    */
-  PhysicalRel plan(PhysicalRel input, boolean arranged, WriteSpec write) {
+  PhysicalRel plan(PhysicalRel input, boolean hasExplicitDistribution, WriteSpec write) {
     List<Column> columns = new ArrayList<>(write.columns());
     columns.addAll(write.dynamicPartitionColumns());
     if (write.changesRows()) {
@@ -68,7 +68,7 @@ final class WritePlanner {
     PhysicalRel routed =
         write.changesRows()
             ? routeChanges(input, write, names)
-            : route(input, arranged, write, names);
+            : route(input, hasExplicitDistribution, write, names);
     PlanNode node = new PlanNode.TableWrite(fragments.nextId(), routed.node(), write);
     fragments.describe(node, new NodeDetail(List.of("file"), input.estimate().rows(), List.of()));
     return routed.with(node, input.estimate());
@@ -132,7 +132,7 @@ final class WritePlanner {
   }
 
   private PhysicalRel route(
-      PhysicalRel input, boolean arranged, WriteSpec write, List<String> names) {
+      PhysicalRel input, boolean hasExplicitDistribution, WriteSpec write, List<String> names) {
     if (write.statistics().withoutFiles()) {
       return input;
     }
@@ -146,17 +146,19 @@ final class WritePlanner {
         order.add(
             new SortKey(names.indexOf(column.name()), !column.descending(), !column.descending()));
       }
-      return sorted(routed, order, names);
+      return sortForWriter(routed, order, names);
     }
-    if (write.dynamicPartitionColumns().isEmpty() || (arranged && write.keyed().isEmpty())) {
+    if (write.dynamicPartitionColumns().isEmpty()
+        || (hasExplicitDistribution && write.keyed().isEmpty())) {
       return input;
     }
     List<Integer> keys = new ArrayList<>();
     for (int i = write.columns().size(); i < names.size(); i++) {
       keys.add(i);
     }
-    PhysicalRel routed = input.isSingle() || arranged ? input : fragments.hash(input, keys);
-    return sorted(routed, partitionOrder(input, write, names), names);
+    PhysicalRel routed =
+        input.isSingle() || hasExplicitDistribution ? input : fragments.hash(input, keys);
+    return sortForWriter(routed, partitionOrder(input, write, names), names);
   }
 
   /**
@@ -164,18 +166,18 @@ final class WritePlanner {
    * of one partition go to one writer.
    */
   private PhysicalRel routeChanges(PhysicalRel input, WriteSpec write, List<String> names) {
-    int changes = write.columns().size() + write.dynamicPartitionColumns().size();
+    int firstChangeColumn = write.columns().size() + write.dynamicPartitionColumns().size();
     List<Integer> keys = new ArrayList<>();
     List<SortKey> order = new ArrayList<>();
-    for (int i = write.columns().size(); i < changes; i++) {
+    for (int i = write.columns().size(); i < firstChangeColumn; i++) {
       keys.add(i);
       order.add(new SortKey(i, true, true));
     }
-    keys.add(changes + KeyedWrite.BUCKET_COLUMN);
-    for (int i = changes + KeyedWrite.KEY_COLUMN; i < names.size(); i++) {
+    keys.add(firstChangeColumn + KeyedWrite.BUCKET_COLUMN);
+    for (int i = firstChangeColumn + KeyedWrite.KEY_COLUMN; i < names.size(); i++) {
       order.add(new SortKey(i, true, true));
     }
-    return sorted(input.isSingle() ? input : fragments.hash(input, keys), order, names);
+    return sortForWriter(input.isSingle() ? input : fragments.hash(input, keys), order, names);
   }
 
   /**
@@ -190,12 +192,13 @@ final class WritePlanner {
       partitions *= input.estimate().columns().get(i).distinctValues();
       order.add(new SortKey(i, true, true));
     }
-    boolean few = write.maxPartitionsPerTask() <= FEW_PARTITIONS || partitions <= FEW_PARTITIONS;
-    return few && write.keyed().isEmpty() ? new ArrayList<>() : order;
+    boolean hasFewPartitions =
+        write.maxPartitionsPerTask() <= FEW_PARTITIONS || partitions <= FEW_PARTITIONS;
+    return hasFewPartitions && write.keyed().isEmpty() ? new ArrayList<>() : order;
   }
 
   /** Sorts the rows for a writer, which keeps their order within each file. */
-  private PhysicalRel sorted(PhysicalRel input, List<SortKey> keys, List<String> names) {
+  private PhysicalRel sortForWriter(PhysicalRel input, List<SortKey> keys, List<String> names) {
     if (keys.isEmpty()) {
       return input;
     }

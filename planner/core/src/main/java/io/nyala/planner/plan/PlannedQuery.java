@@ -58,9 +58,10 @@ public record PlannedQuery(
   /**
    * Returns the same plan for another run of the same text.
    *
-   * @param decide converts the access decision of each scan to one for the new run
+   * @param renewDecision converts the access decision of each scan to one for the new run
    */
-  public PlannedQuery forNewRun(QueryConstants constants, UnaryOperator<AccessDecision> decide) {
+  public PlannedQuery forNewRun(
+      QueryConstants constants, UnaryOperator<AccessDecision> renewDecision) {
     if (!isReusable) {
       throw new IllegalStateException("the plan is valid for only one query");
     }
@@ -69,7 +70,7 @@ public record PlannedQuery(
       fragments.add(
           new PlanFragment(
               fragment.id(),
-              withNewDecisions(fragment.root(), decide),
+              withNewDecisions(fragment.root(), renewDecision),
               fragment.distribution(),
               fragment.output()));
     }
@@ -87,14 +88,14 @@ public record PlannedQuery(
    * without the catalog being notified.
    */
   public boolean findsBuckets(CatalogSnapshot catalog) {
-    Set<Integer> inBuckets = new HashSet<>();
+    Set<Integer> bucketedScanIds = new HashSet<>();
     for (PlanFragment fragment : plan.fragments()) {
       if (fragment.distribution() == Distribution.BUCKETS) {
-        collectScans(fragment.root(), inBuckets);
+        collectScans(fragment.root(), bucketedScanIds);
       }
     }
     return scans.stream()
-        .filter(scan -> inBuckets.contains(scan.nodeId()))
+        .filter(scan -> bucketedScanIds.contains(scan.nodeId()))
         .allMatch(scan -> catalog.isBucketed(scan.table(), scan.partitions()));
   }
 
@@ -105,12 +106,14 @@ public record PlannedQuery(
     node.inputs().forEach(input -> collectScans(input, ids));
   }
 
-  private static PlanNode withNewDecisions(PlanNode node, UnaryOperator<AccessDecision> decide) {
+  private static PlanNode withNewDecisions(
+      PlanNode node, UnaryOperator<AccessDecision> renewDecision) {
     if (node instanceof TableScan scan) {
-      return new TableScan(scan.id(), scan.table(), scan.scan(), decide.apply(scan.decision()));
+      return new TableScan(
+          scan.id(), scan.table(), scan.scan(), renewDecision.apply(scan.decision()));
     }
     List<PlanNode> inputs = new ArrayList<>();
-    node.inputs().forEach(input -> inputs.add(withNewDecisions(input, decide)));
+    node.inputs().forEach(input -> inputs.add(withNewDecisions(input, renewDecision)));
     return inputs.isEmpty() ? node : node.withInputs(inputs);
   }
 

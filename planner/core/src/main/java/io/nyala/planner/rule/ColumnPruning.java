@@ -127,13 +127,13 @@ public final class ColumnPruning {
   }
 
   private static PrunedNode pruneProject(Project project, ImmutableBitSet needed) {
-    if (project.getInput() instanceof Project below && canMerge(project, below)) {
+    if (project.getInput() instanceof Project lowerProject && canMerge(project, lowerProject)) {
       List<RexNode> merged = new ArrayList<>();
       for (RexNode expression : project.getProjects()) {
-        merged.add(RelNodes.substitute(expression, below.getProjects()));
+        merged.add(RelNodes.substitute(expression, lowerProject.getProjects()));
       }
       RelNode single =
-          RelNodes.project(below.getInput(), merged, project.getRowType().getFieldNames());
+          RelNodes.project(lowerProject.getInput(), merged, project.getRowType().getFieldNames());
       return prune(single, needed);
     }
     if (needed.isEmpty() && !project.getProjects().isEmpty()) {
@@ -177,14 +177,14 @@ public final class ColumnPruning {
    */
   private static RelNode mergeProjections(
       RelNode input, List<RexNode> expressions, List<String> names) {
-    if (input instanceof Project below
-        && below.getVariablesSet().isEmpty()
-        && below.getProjects().stream().allMatch(RexInputRef.class::isInstance)) {
+    if (input instanceof Project lowerProject
+        && lowerProject.getVariablesSet().isEmpty()
+        && lowerProject.getProjects().stream().allMatch(RexInputRef.class::isInstance)) {
       List<RexNode> substituted = new ArrayList<>();
       for (RexNode expression : expressions) {
-        substituted.add(RelNodes.substitute(expression, below.getProjects()));
+        substituted.add(RelNodes.substitute(expression, lowerProject.getProjects()));
       }
-      return RelNodes.project(below.getInput(), substituted, names);
+      return RelNodes.project(lowerProject.getInput(), substituted, names);
     }
     return RelNodes.project(input, expressions, names);
   }
@@ -208,8 +208,8 @@ public final class ColumnPruning {
     for (int i = 0; i < uses.length; i++) {
       RexNode expression = lower.getProjects().get(i);
       boolean trivial = expression instanceof RexInputRef || expression instanceof RexLiteral;
-      boolean repeats = uses[i] > 1 && !trivial;
-      if (repeats || (uses[i] > 0 && !ExpressionTraits.isMovable(expression))) {
+      boolean isEvaluatedRepeatedly = uses[i] > 1 && !trivial;
+      if (isEvaluatedRepeatedly || (uses[i] > 0 && !ExpressionTraits.isMovable(expression))) {
         return false;
       }
     }
@@ -217,8 +217,8 @@ public final class ColumnPruning {
   }
 
   private static PrunedNode pruneFilter(Filter filter, ImmutableBitSet needed) {
-    ImmutableBitSet read = RelOptUtil.InputFinder.bits(filter.getCondition());
-    PrunedNode input = prune(filter.getInput(), needed.union(read));
+    ImmutableBitSet readFields = RelOptUtil.InputFinder.bits(filter.getCondition());
+    PrunedNode input = prune(filter.getInput(), needed.union(readFields));
     List<RexNode> conjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(filter.getCondition())) {
       conjuncts.add(input.remap(conjunct));
@@ -236,23 +236,24 @@ public final class ColumnPruning {
       return pruned;
     }
     List<Integer> positions = new ArrayList<>();
-    List<Integer> kept = new ArrayList<>();
+    List<Integer> keptFields = new ArrayList<>();
     for (int old : pruned.originalFields()) {
       if (needed.get(old)) {
         positions.add(pruned.position(old));
-        kept.add(old);
+        keptFields.add(old);
       }
     }
-    return new PrunedNode(RelNodes.projectFields(pruned.rel(), positions), kept);
+    return new PrunedNode(RelNodes.projectFields(pruned.rel(), positions), keptFields);
   }
 
   private static PrunedNode pruneJoin(Join join, ImmutableBitSet needed) {
     int leftCount = join.getLeft().getRowType().getFieldCount();
     int rightCount = join.getRight().getRowType().getFieldCount();
     JoinRelType type = join.getJoinType();
-    boolean mark = type == JoinRelType.LEFT_MARK;
-    ImmutableBitSet outside = mark ? needed.except(ImmutableBitSet.of(leftCount)) : needed;
-    ImmutableBitSet all = outside.union(RelOptUtil.InputFinder.bits(join.getCondition()));
+    boolean isMarkJoin = type == JoinRelType.LEFT_MARK;
+    ImmutableBitSet neededInputFields =
+        isMarkJoin ? needed.except(ImmutableBitSet.of(leftCount)) : needed;
+    ImmutableBitSet all = neededInputFields.union(RelOptUtil.InputFinder.bits(join.getCondition()));
     PrunedNode left = prune(join.getLeft(), all.intersect(ImmutableBitSet.range(leftCount)));
     PrunedNode right =
         prune(
@@ -271,37 +272,37 @@ public final class ColumnPruning {
                       : newLeftCount + right.position(index - leftCount)));
     }
     RelNode rebuilt = RelNodes.join(left.rel(), right.rel(), conjuncts, type);
-    List<Integer> kept = new ArrayList<>(left.originalFields());
-    if (mark) {
-      kept.add(leftCount);
+    List<Integer> keptFields = new ArrayList<>(left.originalFields());
+    if (isMarkJoin) {
+      keptFields.add(leftCount);
     } else if (type.projectsRight()) {
-      right.originalFields().forEach(old -> kept.add(leftCount + old));
+      right.originalFields().forEach(old -> keptFields.add(leftCount + old));
     }
-    return dropUnneeded(new PrunedNode(rebuilt, kept), needed);
+    return dropUnneeded(new PrunedNode(rebuilt, keptFields), needed);
   }
 
   private static PrunedNode pruneAggregate(Aggregate aggregate, ImmutableBitSet needed) {
     List<Integer> keys = aggregate.getGroupSet().toList();
     List<AggregateCall> calls = new ArrayList<>();
-    List<Integer> kept = new ArrayList<>();
-    ImmutableBitSet.Builder read = ImmutableBitSet.builder().addAll(aggregate.getGroupSet());
+    List<Integer> keptFields = new ArrayList<>();
+    ImmutableBitSet.Builder readFields = ImmutableBitSet.builder().addAll(aggregate.getGroupSet());
     for (int i = 0; i < keys.size(); i++) {
-      kept.add(i);
+      keptFields.add(i);
     }
     for (int i = 0; i < aggregate.getAggCallList().size(); i++) {
       AggregateCall call = aggregate.getAggCallList().get(i);
-      boolean last =
+      boolean isLastRemainingCall =
           keys.isEmpty() && calls.isEmpty() && i == aggregate.getAggCallList().size() - 1;
-      if (needed.get(keys.size() + i) || last) {
+      if (needed.get(keys.size() + i) || isLastRemainingCall) {
         calls.add(call);
-        kept.add(keys.size() + i);
-        read.addAll(call.getArgList());
+        keptFields.add(keys.size() + i);
+        readFields.addAll(call.getArgList());
         if (call.filterArg >= 0) {
-          read.set(call.filterArg);
+          readFields.set(call.filterArg);
         }
       }
     }
-    PrunedNode input = prune(aggregate.getInput(), read.build());
+    PrunedNode input = prune(aggregate.getInput(), readFields.build());
     // Pruning keeps the order of the input's fields, so the group keys keep theirs.
     ImmutableBitSet groupSet = ImmutableBitSet.of(keys.stream().map(input::position).toList());
     List<AggregateCall> adapted = new ArrayList<>();
@@ -313,7 +314,7 @@ public final class ColumnPruning {
     RelNode rebuilt =
         LogicalAggregate.create(
             input.rel(), ImmutableList.of(), groupSet, ImmutableList.of(groupSet), adapted);
-    return dropUnneeded(new PrunedNode(rebuilt, kept), needed);
+    return dropUnneeded(new PrunedNode(rebuilt, keptFields), needed);
   }
 
   private static PrunedNode pruneSort(Sort sort, ImmutableBitSet needed) {
@@ -348,12 +349,12 @@ public final class ColumnPruning {
   private static PrunedNode pruneUnnest(Unnest unnest, ImmutableBitSet needed) {
     int width = unnest.getInput().getRowType().getFieldCount();
     int count = unnest.getRowType().getFieldCount();
-    ImmutableBitSet read = needed.intersect(ImmutableBitSet.range(width)).set(unnest.field());
-    PrunedNode input = prune(unnest.getInput(), read);
-    List<Integer> kept = new ArrayList<>(input.originalFields());
-    kept.addAll(ImmutableBitSet.range(width, count).toList());
+    ImmutableBitSet readFields = needed.intersect(ImmutableBitSet.range(width)).set(unnest.field());
+    PrunedNode input = prune(unnest.getInput(), readFields);
+    List<Integer> keptFields = new ArrayList<>(input.originalFields());
+    keptFields.addAll(ImmutableBitSet.range(width, count).toList());
     RelNode rebuilt = unnest.withInput(input.rel(), input.position(unnest.field()));
-    return dropUnneeded(new PrunedNode(rebuilt, kept), needed);
+    return dropUnneeded(new PrunedNode(rebuilt, keptFields), needed);
   }
 
   private static RelCollation remapCollation(RelCollation collation, PrunedNode input) {
@@ -370,17 +371,17 @@ public final class ColumnPruning {
       union.getInputs().forEach(input -> inputs.add(apply(input)));
       return keepAllFields(LogicalUnion.create(inputs, false));
     }
-    ImmutableBitSet wanted = needed.isEmpty() ? ImmutableBitSet.of(0) : needed;
+    ImmutableBitSet fieldsToKeep = needed.isEmpty() ? ImmutableBitSet.of(0) : needed;
     List<RelNode> inputs = new ArrayList<>();
     for (RelNode input : union.getInputs()) {
-      PrunedNode pruned = prune(input, wanted);
+      PrunedNode pruned = prune(input, fieldsToKeep);
       List<Integer> order = new ArrayList<>();
-      for (int field : wanted) {
+      for (int field : fieldsToKeep) {
         order.add(pruned.position(field));
       }
       inputs.add(RelNodes.projectFields(pruned.rel(), order));
     }
-    return new PrunedNode(LogicalUnion.create(inputs, true), wanted.toList());
+    return new PrunedNode(LogicalUnion.create(inputs, true), fieldsToKeep.toList());
   }
 
   private static PrunedNode pruneValues(Values values, ImmutableBitSet needed) {
@@ -388,40 +389,40 @@ public final class ColumnPruning {
       return keepAllFields(values);
     }
     RexBuilder builder = values.getCluster().getRexBuilder();
-    List<Integer> kept = needed.toList();
+    List<Integer> keptFields = needed.toList();
     ImmutableList.Builder<ImmutableList<RexLiteral>> rows = ImmutableList.builder();
     for (List<RexLiteral> row : values.getTuples()) {
-      rows.add(kept.stream().map(row::get).collect(ImmutableList.toImmutableList()));
+      rows.add(keptFields.stream().map(row::get).collect(ImmutableList.toImmutableList()));
     }
     var rowType = builder.getTypeFactory().builder();
-    kept.forEach(field -> rowType.add(values.getRowType().getFieldList().get(field)));
+    keptFields.forEach(field -> rowType.add(values.getRowType().getFieldList().get(field)));
     return new PrunedNode(
-        LogicalValues.create(values.getCluster(), rowType.build(), rows.build()), kept);
+        LogicalValues.create(values.getCluster(), rowType.build(), rows.build()), keptFields);
   }
 
   private static PrunedNode pruneSecureScan(SecureScan scan, ImmutableBitSet needed) {
-    ImmutableBitSet.Builder read = ImmutableBitSet.builder().addAll(needed);
-    scan.pushed().forEach(conjunct -> read.addAll(RelOptUtil.InputFinder.bits(conjunct)));
-    List<Integer> kept = neededOrCheapestField(scan, read.build());
-    if (kept.size() == scan.getRowType().getFieldCount()) {
+    ImmutableBitSet.Builder readFields = ImmutableBitSet.builder().addAll(needed);
+    scan.pushed().forEach(conjunct -> readFields.addAll(RelOptUtil.InputFinder.bits(conjunct)));
+    List<Integer> keptFields = neededOrCheapestField(scan, readFields.build());
+    if (keptFields.size() == scan.getRowType().getFieldCount()) {
       return keepAllFields(scan);
     }
-    RelNode narrowed = apply(RelNodes.projectFields(scan.inner(), kept));
-    PrunedNode pruned = new PrunedNode(scan, kept);
+    RelNode narrowed = apply(RelNodes.projectFields(scan.inner(), keptFields));
+    PrunedNode pruned = new PrunedNode(scan, keptFields);
     SecureScan result =
         scan.withInner(narrowed).withPushed(scan.pushed().stream().map(pruned::remap).toList());
-    return new PrunedNode(result, kept);
+    return new PrunedNode(result, keptFields);
   }
 
   private static PrunedNode pruneStoredScan(StoredScan scan, ImmutableBitSet needed) {
-    List<Integer> kept = neededOrCheapestField(scan, needed);
-    if (kept.size() == scan.columns().size()) {
+    List<Integer> keptFields = neededOrCheapestField(scan, needed);
+    if (keptFields.size() == scan.columns().size()) {
       return keepAllFields(scan);
     }
     return new PrunedNode(
         StoredScan.create(
-            scan.getCluster(), scan.table(), kept.stream().map(scan.columns()::get).toList()),
-        kept);
+            scan.getCluster(), scan.table(), keptFields.stream().map(scan.columns()::get).toList()),
+        keptFields);
   }
 
   private static List<Integer> neededOrCheapestField(RelNode scan, ImmutableBitSet needed) {

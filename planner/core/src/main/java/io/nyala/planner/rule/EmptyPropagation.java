@@ -36,10 +36,10 @@ public final class EmptyPropagation {
     }
     RelNode current = changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
     if (current instanceof Filter filter) {
-      boolean never =
+      boolean isNeverTrue =
           RelOptUtil.conjunctions(filter.getCondition()).stream()
               .anyMatch(c -> c.isAlwaysFalse() || RexUtil.isNullLiteral(c, true));
-      return never || RelNodes.isEmpty(filter.getInput()) ? RelNodes.empty(filter) : filter;
+      return isNeverTrue || RelNodes.isEmpty(filter.getInput()) ? RelNodes.empty(filter) : filter;
     }
     if (current instanceof Project
         || current instanceof Sort
@@ -96,18 +96,18 @@ public final class EmptyPropagation {
    * Returns the rows of the preserved side of an outer join, with NULL for the fields of the empty
    * side.
    */
-  private static RelNode padWithNulls(Join join, RelNode kept, boolean nullsFirst) {
+  private static RelNode padWithNulls(Join join, RelNode preservedSide, boolean nullsFirst) {
     RexBuilder builder = join.getCluster().getRexBuilder();
-    RelNode lost = nullsFirst ? join.getLeft() : join.getRight();
+    RelNode emptySide = nullsFirst ? join.getLeft() : join.getRight();
     List<RexNode> nulls = new ArrayList<>();
-    for (RelDataTypeField field : lost.getRowType().getFieldList()) {
+    for (RelDataTypeField field : emptySide.getRowType().getFieldList()) {
       nulls.add(
           builder.makeNullLiteral(
               builder.getTypeFactory().createTypeWithNullability(field.getType(), true)));
     }
-    List<RexNode> outputs = new ArrayList<>(nullsFirst ? nulls : RelNodes.fields(kept));
-    outputs.addAll(nullsFirst ? RelNodes.fields(kept) : nulls);
-    return RelNodes.project(kept, outputs, join.getRowType().getFieldNames());
+    List<RexNode> outputs = new ArrayList<>(nullsFirst ? nulls : RelNodes.fields(preservedSide));
+    outputs.addAll(nullsFirst ? RelNodes.fields(preservedSide) : nulls);
+    return RelNodes.project(preservedSide, outputs, join.getRowType().getFieldNames());
   }
 
   private static RelNode markAllUnmatched(Join join) {

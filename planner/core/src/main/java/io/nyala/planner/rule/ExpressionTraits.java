@@ -44,17 +44,17 @@ public final class ExpressionTraits {
   }
 
   /**
-   * @param compared whether the enclosing expression treats equal values alike, as a comparison
-   *     does
+   * @param isOnlyCompared whether the enclosing expression treats equal values alike, as a
+   *     comparison does
    */
-  private static boolean isSameForEqualValues(RexNode rex, boolean compared) {
+  private static boolean isSameForEqualValues(RexNode rex, boolean isOnlyCompared) {
     if (rex instanceof RexInputRef) {
-      return compared || !hasDistinguishableEqualValues(RelTypes.toDataType(rex.getType()));
+      return isOnlyCompared || !hasDistinguishableEqualValues(RelTypes.toDataType(rex.getType()));
     }
     if (!(rex instanceof RexCall call)) {
       return true;
     }
-    boolean inside =
+    boolean operandsAreOnlyCompared =
         switch (call.getKind()) {
           case EQUALS,
               NOT_EQUALS,
@@ -70,11 +70,12 @@ public final class ExpressionTraits {
               true;
           case CAST ->
               SqlTypeFamily.EXACT_NUMERIC.contains(call.getType())
-                  || (compared && SqlTypeFamily.APPROXIMATE_NUMERIC.contains(call.getType()));
+                  || (isOnlyCompared && SqlTypeFamily.APPROXIMATE_NUMERIC.contains(call.getType()));
           default ->
-              HiveOperators.IN.equals(call.getOperator()) || (compared && isArithmetic(call));
+              HiveOperators.IN.equals(call.getOperator()) || (isOnlyCompared && isArithmetic(call));
         };
-    return call.getOperands().stream().allMatch(operand -> isSameForEqualValues(operand, inside));
+    return call.getOperands().stream()
+        .allMatch(operand -> isSameForEqualValues(operand, operandsAreOnlyCompared));
   }
 
   private static boolean isArithmetic(RexCall call) {

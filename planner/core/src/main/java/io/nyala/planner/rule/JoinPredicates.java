@@ -90,21 +90,21 @@ final class JoinPredicates {
       boolean movable = ExpressionTraits.isMovable(conjunct);
       // A conjunct in the join condition only decides which rows match. It can filter a side only
       // if the join does not return that side's rows without a match.
-      boolean intoLeft =
+      boolean mayFilterLeft =
           type == JoinRelType.INNER || type == JoinRelType.SEMI || type == JoinRelType.RIGHT;
-      boolean intoRight =
+      boolean mayFilterRight =
           type == JoinRelType.INNER
               || type == JoinRelType.SEMI
               || type == JoinRelType.LEFT
               || type == JoinRelType.ANTI;
-      if (movable && intoLeft && leftFields.contains(fields) && !fields.isEmpty()) {
+      if (movable && mayFilterLeft && leftFields.contains(fields) && !fields.isEmpty()) {
         left.add(conjunct);
-      } else if (movable && intoRight && rightFields.contains(fields) && !fields.isEmpty()) {
+      } else if (movable && mayFilterRight && rightFields.contains(fields) && !fields.isEmpty()) {
         right.add(shiftToRightInput(conjunct));
       } else {
         condition.add(conjunct);
         if (movable) {
-          addImplied(conjunct, intoLeft, intoRight);
+          addImplied(conjunct, mayFilterLeft, mayFilterRight);
         }
       }
     }
@@ -115,18 +115,18 @@ final class JoinPredicates {
    * = 3 AND b.y = 4) implies a.x = 1 OR a.x = 3 for the left side, and a corresponding condition
    * for the right side.
    */
-  private void addImplied(RexNode predicate, boolean intoLeft, boolean intoRight) {
+  private void addImplied(RexNode predicate, boolean mayFilterLeft, boolean mayFilterRight) {
     if (predicate.getKind() != SqlKind.OR) {
       return;
     }
     List<RexNode> disjuncts = RexUtil.flattenOr(((RexCall) predicate).getOperands());
-    if (intoLeft) {
+    if (mayFilterLeft) {
       RexNode implied = impliedCondition(disjuncts, leftFields);
       if (!implied.isAlwaysTrue()) {
         left.add(implied);
       }
     }
-    if (intoRight) {
+    if (mayFilterRight) {
       RexNode implied = impliedCondition(disjuncts, rightFields);
       if (!implied.isAlwaysTrue()) {
         right.add(shiftToRightInput(implied));
@@ -138,17 +138,17 @@ final class JoinPredicates {
     RexBuilder builder = join.getCluster().getRexBuilder();
     List<RexNode> alternatives = new ArrayList<>();
     for (RexNode disjunct : disjuncts) {
-      List<RexNode> ofSide = new ArrayList<>();
+      List<RexNode> sideConjuncts = new ArrayList<>();
       for (RexNode conjunct : RelOptUtil.conjunctions(disjunct)) {
         ImmutableBitSet fields = RelOptUtil.InputFinder.bits(conjunct);
         if (!fields.isEmpty() && side.contains(fields) && ExpressionTraits.isMovable(conjunct)) {
-          ofSide.add(conjunct);
+          sideConjuncts.add(conjunct);
         }
       }
-      if (ofSide.isEmpty()) {
+      if (sideConjuncts.isEmpty()) {
         return builder.makeLiteral(true);
       }
-      alternatives.add(RexUtil.composeConjunction(builder, ofSide));
+      alternatives.add(RexUtil.composeConjunction(builder, sideConjuncts));
     }
     return RexUtil.composeDisjunction(builder, alternatives);
   }
@@ -159,8 +159,8 @@ final class JoinPredicates {
 
   /** Derives conditions for one key of an equality from conditions on the other key. */
   private void inferAcrossKeys() {
-    Map<Integer, List<RexNode>> ofLeft = byOnlyColumn(left);
-    Map<Integer, List<RexNode>> ofRight = byOnlyColumn(right);
+    Map<Integer, List<RexNode>> leftPredicatesByColumn = byOnlyColumn(left);
+    Map<Integer, List<RexNode>> rightPredicatesByColumn = byOnlyColumn(right);
     boolean leftToRight =
         type == JoinRelType.INNER
             || type == JoinRelType.SEMI
@@ -177,9 +177,9 @@ final class JoinPredicates {
           || !(operands.get(1) instanceof RexInputRef b)) {
         continue;
       }
-      boolean straight = a.getIndex() < leftCount;
-      RexInputRef leftKey = straight ? a : b;
-      RexInputRef rightKey = straight ? b : a;
+      boolean isLeftFirst = a.getIndex() < leftCount;
+      RexInputRef leftKey = isLeftFirst ? a : b;
+      RexInputRef rightKey = isLeftFirst ? b : a;
       if (leftKey.getIndex() >= leftCount
           || rightKey.getIndex() < leftCount
           || !areInterchangeable(leftKey, rightKey)) {
@@ -187,18 +187,22 @@ final class JoinPredicates {
       }
       int rightIndex = rightKey.getIndex() - leftCount;
       if (leftToRight) {
-        for (RexNode predicate : predicatesOn(ofLeft, leftKey.getIndex())) {
+        for (RexNode predicate : predicatesOn(leftPredicatesByColumn, leftKey.getIndex())) {
           RexNode moved = replaceColumn(predicate, rightIndex, rightKey);
           if (right.add(moved)) {
-            ofRight.computeIfAbsent(rightIndex, column -> new ArrayList<>()).add(moved);
+            rightPredicatesByColumn
+                .computeIfAbsent(rightIndex, column -> new ArrayList<>())
+                .add(moved);
           }
         }
       }
       if (rightToLeft) {
-        for (RexNode predicate : predicatesOn(ofRight, rightIndex)) {
+        for (RexNode predicate : predicatesOn(rightPredicatesByColumn, rightIndex)) {
           RexNode moved = replaceColumn(predicate, leftKey.getIndex(), leftKey);
           if (left.add(moved)) {
-            ofLeft.computeIfAbsent(leftKey.getIndex(), column -> new ArrayList<>()).add(moved);
+            leftPredicatesByColumn
+                .computeIfAbsent(leftKey.getIndex(), column -> new ArrayList<>())
+                .add(moved);
           }
         }
       }

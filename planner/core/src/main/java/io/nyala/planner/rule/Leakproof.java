@@ -22,7 +22,7 @@ public final class Leakproof {
     if (!(rex instanceof RexCall call)) {
       return false;
     }
-    boolean operator =
+    boolean isOperatorLeakproof =
         switch (call.getKind()) {
           case AND,
               OR,
@@ -48,7 +48,7 @@ public final class Leakproof {
                   ? function.function().properties().leakproof()
                   : HiveOperators.IN.equals(call.getOperator());
         };
-    return operator && call.getOperands().stream().allMatch(Leakproof::isLeakproof);
+    return isOperatorLeakproof && call.getOperands().stream().allMatch(Leakproof::isLeakproof);
   }
 
   /**

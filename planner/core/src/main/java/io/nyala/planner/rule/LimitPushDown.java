@@ -54,8 +54,8 @@ public final class LimitPushDown {
       return RelNodes.empty(sort);
     }
     RelNode input = sort.getInput();
-    boolean bare = sort.getCollation().getFieldCollations().isEmpty();
-    if (bare
+    boolean hasNoSortKeys = sort.getCollation().getFieldCollations().isEmpty();
+    if (hasNoSortKeys
         && input instanceof Project project
         && project.getVariablesSet().isEmpty()
         && project.getProjects().stream().allMatch(ExpressionTraits::isMovable)) {
@@ -64,7 +64,10 @@ public final class LimitPushDown {
               LogicalSort.create(project.getInput(), RelCollations.EMPTY, sort.offset, sort.fetch));
       return RelNodes.project(below, project.getProjects(), project.getRowType().getFieldNames());
     }
-    if (bare && input instanceof Sort below && below.fetch == null && below.offset == null) {
+    if (hasNoSortKeys
+        && input instanceof Sort below
+        && below.fetch == null
+        && below.offset == null) {
       return LogicalSort.create(below.getInput(), below.getCollation(), sort.offset, sort.fetch);
     }
     return input instanceof Union union && union.all
@@ -115,9 +118,10 @@ public final class LimitPushDown {
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
     for (RelNode input : union.getInputs()) {
-      boolean done = isLimited(input, total);
-      changed |= !done;
-      inputs.add(done ? input : LogicalSort.create(input, sort.getCollation(), null, fetch));
+      boolean isAlreadyLimited = isLimited(input, total);
+      changed |= !isAlreadyLimited;
+      inputs.add(
+          isAlreadyLimited ? input : LogicalSort.create(input, sort.getCollation(), null, fetch));
     }
     return changed
         ? LogicalSort.create(

@@ -124,66 +124,68 @@ public final class PlanConstantReduction {
     }
 
     private RexNode foldAnd(RexCall call) {
-      List<RexNode> kept = new ArrayList<>();
+      List<RexNode> remaining = new ArrayList<>();
       for (RexNode operand : RexUtil.flattenAnd(call.getOperands())) {
         if (operand.isAlwaysFalse()) {
           return operand;
         }
         if (!operand.isAlwaysTrue()) {
-          kept.add(operand);
+          remaining.add(operand);
         }
       }
-      return kept.size() == call.getOperands().size()
+      return remaining.size() == call.getOperands().size()
           ? call
-          : RexUtil.composeConjunction(builder, kept);
+          : RexUtil.composeConjunction(builder, remaining);
     }
 
     private RexNode foldOr(RexCall call) {
-      List<RexNode> kept = new ArrayList<>();
+      List<RexNode> remaining = new ArrayList<>();
       for (RexNode operand : RexUtil.flattenOr(call.getOperands())) {
         if (operand.isAlwaysTrue()) {
           return operand;
         }
         if (!operand.isAlwaysFalse()) {
-          kept.add(operand);
+          remaining.add(operand);
         }
       }
-      return kept.size() == call.getOperands().size()
+      return remaining.size() == call.getOperands().size()
           ? call
-          : RexUtil.composeDisjunction(builder, kept);
+          : RexUtil.composeDisjunction(builder, remaining);
     }
 
     /** Drops the branches of a CASE whose condition is a constant other than true. */
     private RexNode foldCase(RexCall call) {
       List<RexNode> operands = call.getOperands();
-      List<RexNode> kept = new ArrayList<>();
+      List<RexNode> remaining = new ArrayList<>();
       for (int i = 0; i + 1 < operands.size(); i += 2) {
         RexNode condition = operands.get(i);
         if (condition.isAlwaysTrue()) {
-          kept.add(operands.get(i + 1));
-          return withOperands(call, kept);
+          remaining.add(operands.get(i + 1));
+          return withOperands(call, remaining);
         }
         if (!condition.isAlwaysFalse() && !RexUtil.isNullLiteral(condition, true)) {
-          kept.add(condition);
-          kept.add(operands.get(i + 1));
+          remaining.add(condition);
+          remaining.add(operands.get(i + 1));
         }
       }
-      kept.add(operands.get(operands.size() - 1));
-      return kept.size() == operands.size() ? call : withOperands(call, kept);
+      remaining.add(operands.get(operands.size() - 1));
+      return remaining.size() == operands.size() ? call : withOperands(call, remaining);
     }
 
     private RexNode withOperands(RexCall call, List<RexNode> operands) {
       if (operands.size() > 1) {
         return builder.makeCall(call.getType(), SqlCaseOperator.INSTANCE, operands);
       }
-      RexNode only = operands.get(0);
-      if (only instanceof RexLiteral literal && literal.isNull()) {
+      RexNode remainingBranch = operands.get(0);
+      if (remainingBranch instanceof RexLiteral literal && literal.isNull()) {
         return builder.makeNullLiteral(
             builder.getTypeFactory().createTypeWithNullability(call.getType(), true));
       }
-      return only.getType().equals(call.getType()) || only instanceof RexInputRef
-          ? only
-          : builder.cast(only, io.nyala.planner.logical.RelTypes.toDataType(call.getType()));
+      return remainingBranch.getType().equals(call.getType())
+              || remainingBranch instanceof RexInputRef
+          ? remainingBranch
+          : builder.cast(
+              remainingBranch, io.nyala.planner.logical.RelTypes.toDataType(call.getType()));
     }
   }
 }

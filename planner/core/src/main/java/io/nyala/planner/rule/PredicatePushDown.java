@@ -79,8 +79,8 @@ public final class PredicatePushDown {
     List<RexNode> below = new ArrayList<>();
     List<RexNode> above = new ArrayList<>();
     for (RexNode predicate : predicates) {
-      boolean passes = union.all || ExpressionTraits.isSameForEqualValues(predicate);
-      (passes ? below : above).add(predicate);
+      boolean canPushDown = union.all || ExpressionTraits.isSameForEqualValues(predicate);
+      (canPushDown ? below : above).add(predicate);
     }
     List<RelNode> inputs = new ArrayList<>();
     union.getInputs().forEach(input -> inputs.add(push(input, below)));
@@ -96,10 +96,10 @@ public final class PredicatePushDown {
     List<RexNode> below = new ArrayList<>();
     List<RexNode> above = new ArrayList<>();
     for (RexNode predicate : predicates) {
-      boolean passes =
+      boolean canPushDown =
           RelOptUtil.InputFinder.bits(predicate).length() <= width
               && ExpressionTraits.isMovable(predicate);
-      (passes ? below : above).add(predicate);
+      (canPushDown ? below : above).add(predicate);
     }
     RelNode input = push(unnest.getInput(), below);
     return RelNodes.filter(unnest.withInput(input, unnest.field()), above);
@@ -125,9 +125,10 @@ public final class PredicatePushDown {
     }
     if (!filter.getVariablesSet().isEmpty()
         || conjuncts.stream().anyMatch(conjunct -> !ExpressionTraits.isMovable(conjunct))) {
-      List<RexNode> staying = new ArrayList<>(conjuncts);
-      staying.addAll(predicates);
-      return RelNodes.filter(push(filter.getInput(), List.of()), staying, filter.getVariablesSet());
+      List<RexNode> unpushedConjuncts = new ArrayList<>(conjuncts);
+      unpushedConjuncts.addAll(predicates);
+      return RelNodes.filter(
+          push(filter.getInput(), List.of()), unpushedConjuncts, filter.getVariablesSet());
     }
     conjuncts.addAll(predicates);
     return push(filter.getInput(), distinct(conjuncts));
@@ -139,15 +140,15 @@ public final class PredicatePushDown {
     ImmutableBitSet keys = WindowPartitions.commonPartitionKeys(project);
     for (RexNode predicate : predicates) {
       ImmutableBitSet fields = RelOptUtil.InputFinder.bits(predicate);
-      boolean moves =
+      boolean canPushDown =
           keys.contains(fields)
               && (!project.containsOver() || ExpressionTraits.isSameForEqualValues(predicate));
       for (int field : fields) {
         RexNode expression = project.getProjects().get(field);
-        moves &= ExpressionTraits.isMovable(expression);
+        canPushDown &= ExpressionTraits.isMovable(expression);
       }
-      moves &= RelNodes.staysSmall(predicate, project.getProjects());
-      if (moves) {
+      canPushDown &= RelNodes.staysSmall(predicate, project.getProjects());
+      if (canPushDown) {
         below.add(RelNodes.substitute(predicate, project.getProjects()));
       } else {
         above.add(predicate);

@@ -49,12 +49,13 @@ public final class RelNodes {
   public static RelNode filter(
       RelNode input, List<RexNode> conjuncts, Set<CorrelationId> variables) {
     List<RexNode> distinct = new ArrayList<>();
-    Set<RexNode> known = new HashSet<>();
+    Set<RexNode> seenConjuncts = new HashSet<>();
     for (RexNode conjunct : conjuncts) {
-      RexNode typed = retype(conjunct, input.getRowType());
+      RexNode retyped = retype(conjunct, input.getRowType());
       // duplicates are dropped, but two calls of rand() are different conditions
-      if (!typed.isAlwaysTrue() && (known.add(typed) || !RexUtil.isDeterministic(typed))) {
-        distinct.add(typed);
+      if (!retyped.isAlwaysTrue()
+          && (seenConjuncts.add(retyped) || !RexUtil.isDeterministic(retyped))) {
+        distinct.add(retyped);
       }
     }
     if (distinct.isEmpty()) {
@@ -108,17 +109,17 @@ public final class RelNodes {
   public static RelNode join(
       RelNode left, RelNode right, List<RexNode> conjuncts, JoinRelType type) {
     RexBuilder builder = left.getCluster().getRexBuilder();
-    List<RelDataTypeField> both = new ArrayList<>(left.getRowType().getFieldList());
-    both.addAll(right.getRowType().getFieldList());
-    List<RexNode> typed = new ArrayList<>();
+    List<RelDataTypeField> joinFields = new ArrayList<>(left.getRowType().getFieldList());
+    joinFields.addAll(right.getRowType().getFieldList());
+    List<RexNode> retyped = new ArrayList<>();
     for (RexNode conjunct : conjuncts) {
-      typed.add(conjunct.accept(new RetypingShuttle(both)));
+      retyped.add(conjunct.accept(new RetypingShuttle(joinFields)));
     }
     return LogicalJoin.create(
         left,
         right,
         ImmutableList.of(),
-        RexUtil.composeConjunction(builder, typed),
+        RexUtil.composeConjunction(builder, retyped),
         ImmutableSet.of(),
         type);
   }

@@ -36,25 +36,25 @@ public final class ScanPushDown {
   private static RelNode pushIntoScan(Filter filter, SecureScan scan) {
     Set<RexNode> pushed = new LinkedHashSet<>(scan.pushed());
     for (RexNode conjunct : RelOptUtil.conjunctions(filter.getCondition())) {
-      boolean masked = false;
-      boolean reads = false;
+      boolean readsMaskedColumn = false;
+      boolean readsColumn = false;
       for (int field : RelOptUtil.InputFinder.bits(conjunct)) {
-        reads = true;
-        masked |= scan.isMasked(field);
+        readsColumn = true;
+        readsMaskedColumn |= scan.isMasked(field);
       }
-      if (reads && !masked && Leakproof.isLeakproof(conjunct)) {
+      if (readsColumn && !readsMaskedColumn && Leakproof.isLeakproof(conjunct)) {
         pushed.add(conjunct);
       }
     }
     if (pushed.size() == scan.pushed().size()) {
       return filter;
     }
-    SecureScan told = scan.withPushed(List.copyOf(pushed));
+    SecureScan scanWithConjuncts = scan.withPushed(List.copyOf(pushed));
     if (scan.table().isView()) {
       pushed.removeAll(new LinkedHashSet<>(scan.pushed()));
-      told = told.withInner(pushIntoView(scan, List.copyOf(pushed)));
+      scanWithConjuncts = scanWithConjuncts.withInner(pushIntoView(scan, List.copyOf(pushed)));
     }
-    return filter.copy(filter.getTraitSet(), List.of(told));
+    return filter.copy(filter.getTraitSet(), List.of(scanWithConjuncts));
   }
 
   /**

@@ -106,8 +106,8 @@ public record ColumnEstimate(
       return value < low ? 0 : 1;
     }
     double span = high - low;
-    double one = hasDistinct() ? 1 / Math.max(1, distinctValues) : 0;
-    double share = span == 0 ? 0 : (value - low) / span * (1 - one);
-    return inclusive ? share + one : share;
+    double shareOfOneValue = hasDistinct() ? 1 / Math.max(1, distinctValues) : 0;
+    double share = span == 0 ? 0 : (value - low) / span * (1 - shareOfOneValue);
+    return inclusive ? share + shareOfOneValue : share;
   }
 }

@@ -149,11 +149,12 @@ public final class Estimator {
 
   private static void narrowColumns(List<ColumnEstimate> columns, RexNode conjunct) {
     for (int field : RelOptUtil.InputFinder.bits(conjunct)) {
-      double points = Selectivity.maxMatchingValues(conjunct, field);
-      ColumnEstimate before = columns.get(field);
-      if (points < Double.POSITIVE_INFINITY) {
-        double known = before.hasDistinct() ? before.distinctValues() : points;
-        columns.set(field, before.withDistinct(Math.min(points, known)));
+      double maxValues = Selectivity.maxMatchingValues(conjunct, field);
+      ColumnEstimate previousEstimate = columns.get(field);
+      if (maxValues < Double.POSITIVE_INFINITY) {
+        double known =
+            previousEstimate.hasDistinct() ? previousEstimate.distinctValues() : maxValues;
+        columns.set(field, previousEstimate.withDistinct(Math.min(maxValues, known)));
       }
     }
     if (!(conjunct instanceof RexCall call) || call.getOperands().size() != 2) {
@@ -164,26 +165,26 @@ public final class Estimator {
     if (column == null || !columns.get(column).hasRange()) {
       return;
     }
-    ColumnEstimate before = columns.get(column);
-    if (value <= before.low() || value >= before.high()) {
+    ColumnEstimate previousEstimate = columns.get(column);
+    if (value <= previousEstimate.low() || value >= previousEstimate.high()) {
       return;
     }
     switch (call.getKind()) {
       case LESS_THAN, LESS_THAN_OR_EQUAL -> {
-        double share = before.shareBelow(value, true);
+        double share = previousEstimate.shareBelow(value, true);
         columns.set(
             column,
-            before
-                .withRange(before.low(), value)
-                .withDistinct(Math.max(1, before.distinctValues() * share)));
+            previousEstimate
+                .withRange(previousEstimate.low(), value)
+                .withDistinct(Math.max(1, previousEstimate.distinctValues() * share)));
       }
       case GREATER_THAN, GREATER_THAN_OR_EQUAL -> {
-        double share = 1 - before.shareBelow(value, false);
+        double share = 1 - previousEstimate.shareBelow(value, false);
         columns.set(
             column,
-            before
-                .withRange(value, before.high())
-                .withDistinct(Math.max(1, before.distinctValues() * share)));
+            previousEstimate
+                .withRange(value, previousEstimate.high())
+                .withDistinct(Math.max(1, previousEstimate.distinctValues() * share)));
       }
       default -> {}
     }

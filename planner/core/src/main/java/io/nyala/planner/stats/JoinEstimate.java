@@ -27,21 +27,21 @@ public final class JoinEstimate {
       RelEstimate left, RelEstimate right, List<RexNode> conjuncts, JoinRelType type) {
     List<ColumnEstimate> both = new ArrayList<>(left.columns());
     both.addAll(right.columns());
-    double inner =
+    double innerJoinRows =
         left.rows()
             * right.rows()
             * selectivity(conjuncts, both, left.columns().size(), left.rows(), right.rows());
-    boolean known = left.isFromStatistics() && right.isFromStatistics();
+    boolean isFromStatistics = left.isFromStatistics() && right.isFromStatistics();
     return switch (type) {
-      case INNER -> new RelEstimate(inner, both, known).withRows(inner);
-      case LEFT, RIGHT, FULL -> addUnmatchedRows(left, right, conjuncts, type, inner);
+      case INNER -> new RelEstimate(innerJoinRows, both, isFromStatistics).withRows(innerJoinRows);
+      case LEFT, RIGHT, FULL -> addUnmatchedRows(left, right, conjuncts, type, innerJoinRows);
       case SEMI -> left.withRows(left.rows() * matchShare(left, right, conjuncts));
       case ANTI ->
           left.withRows(left.rows() * Math.max(0.1, 1 - matchShare(left, right, conjuncts)));
       default -> {
         List<ColumnEstimate> marked = new ArrayList<>(left.columns());
         marked.add(ColumnEstimate.unknown(1).withDistinct(2));
-        yield new RelEstimate(left.rows(), marked, known);
+        yield new RelEstimate(left.rows(), marked, isFromStatistics);
       }
     };
   }
@@ -52,22 +52,24 @@ public final class JoinEstimate {
       RelEstimate right,
       List<RexNode> conjuncts,
       JoinRelType type,
-      double inner) {
-    double aloneLeft =
+      double innerJoinRows) {
+    double unmatchedLeftRows =
         type.generatesNullsOnRight()
             ? left.rows() * (1 - Math.min(MAX_MATCH_SHARE, matchShare(left, right, conjuncts)))
             : 0;
-    double aloneRight = type.generatesNullsOnLeft() ? Math.max(0, right.rows() - inner) : 0;
-    double atLeast =
+    double unmatchedRightRows =
+        type.generatesNullsOnLeft() ? Math.max(0, right.rows() - innerJoinRows) : 0;
+    double minRows =
         switch (type) {
           case LEFT -> left.rows();
           case RIGHT -> right.rows();
           default -> Math.max(left.rows(), right.rows());
         };
-    double rows = Math.max(Math.max(1, atLeast), inner + aloneLeft + aloneRight);
+    double rows =
+        Math.max(Math.max(1, minRows), innerJoinRows + unmatchedLeftRows + unmatchedRightRows);
     List<ColumnEstimate> columns = new ArrayList<>();
-    left.columns().forEach(column -> columns.add(column.withNulls(aloneRight / rows)));
-    right.columns().forEach(column -> columns.add(column.withNulls(aloneLeft / rows)));
+    left.columns().forEach(column -> columns.add(column.withNulls(unmatchedRightRows / rows)));
+    right.columns().forEach(column -> columns.add(column.withNulls(unmatchedLeftRows / rows)));
     return new RelEstimate(rows, columns, left.isFromStatistics() && right.isFromStatistics());
   }
 
@@ -101,8 +103,8 @@ public final class JoinEstimate {
     return Selectivity.of(others, columns) / Math.max(1, combinations);
   }
 
-  private static double distinctOrDefault(ColumnEstimate column, double otherwise) {
-    return Math.max(1, column.hasDistinct() ? column.distinctValues() : otherwise);
+  private static double distinctOrDefault(ColumnEstimate column, double defaultValue) {
+    return Math.max(1, column.hasDistinct() ? column.distinctValues() : defaultValue);
   }
 
   /**

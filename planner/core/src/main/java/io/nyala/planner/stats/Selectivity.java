@@ -39,13 +39,13 @@ public final class Selectivity {
   public static double of(List<RexNode> conjuncts, List<ColumnEstimate> columns) {
     double product = 1;
     Map<Integer, RexNode> firstBounds = new HashMap<>();
-    Map<Integer, Double> strictest = new HashMap<>();
+    Map<Integer, Double> minSelectivityByColumn = new HashMap<>();
     for (RexNode conjunct : conjuncts) {
       double selectivity = of(conjunct, columns);
       Integer range = rangeColumn(conjunct);
-      Integer only = range == null ? onlyColumn(conjunct) : null;
-      if (only != null) {
-        strictest.merge(only, selectivity, Math::min);
+      Integer singleColumn = range == null ? onlyColumn(conjunct) : null;
+      if (singleColumn != null) {
+        minSelectivityByColumn.merge(singleColumn, selectivity, Math::min);
         continue;
       }
       RexNode first = range == null ? null : firstBounds.putIfAbsent(range, conjunct);
@@ -54,7 +54,7 @@ public final class Selectivity {
       }
       product *= selectivity;
     }
-    for (double selectivity : strictest.values()) {
+    for (double selectivity : minSelectivityByColumn.values()) {
       product *= selectivity;
     }
     return clamp(product);
@@ -116,9 +116,9 @@ public final class Selectivity {
   }
 
   private static double distinctOrDefault(
-      List<ColumnEstimate> columns, int column, double otherwise) {
+      List<ColumnEstimate> columns, int column, double defaultValue) {
     ColumnEstimate estimate = columns.get(column);
-    return estimate.hasDistinct() ? Math.max(1, estimate.distinctValues()) : otherwise;
+    return estimate.hasDistinct() ? Math.max(1, estimate.distinctValues()) : defaultValue;
   }
 
   private static @Nullable Integer rangeColumn(RexNode conjunct) {
@@ -160,23 +160,23 @@ public final class Selectivity {
   }
 
   private static double ofDisjunction(List<RexNode> disjuncts, List<ColumnEstimate> columns) {
-    double none = 1;
+    double shareMatchingNone = 1;
     double sum = 0;
     for (RexNode disjunct : disjuncts) {
       double share = of(disjunct, columns);
-      none *= 1 - share;
+      shareMatchingNone *= 1 - share;
       sum += share;
     }
     return disjuncts.stream().allMatch(d -> d.getKind() == SqlKind.EQUALS)
         ? Math.min(1, sum)
-        : 1 - none;
+        : 1 - shareMatchingNone;
   }
 
   private static double ofInList(List<RexNode> operands, List<ColumnEstimate> columns) {
     Integer column = column(operands.get(0));
-    double one =
+    double shareOfOneValue =
         column == null ? DEFAULT_EQUALITY_SELECTIVITY : equalToConstant(columns.get(column));
-    return Math.min(1, one * (operands.size() - 1));
+    return Math.min(1, shareOfOneValue * (operands.size() - 1));
   }
 
   private static double ofEquality(List<RexNode> operands, List<ColumnEstimate> columns) {
@@ -244,19 +244,19 @@ public final class Selectivity {
    * Returns the field to which an expression refers, ignoring casts; null for other expressions.
    */
   static @Nullable Integer column(RexNode rex) {
-    RexNode bare = rex;
-    while (bare.getKind() == SqlKind.CAST) {
-      bare = ((RexCall) bare).getOperands().get(0);
+    RexNode withoutCasts = rex;
+    while (withoutCasts.getKind() == SqlKind.CAST) {
+      withoutCasts = ((RexCall) withoutCasts).getOperands().get(0);
     }
-    return bare instanceof RexInputRef reference ? reference.getIndex() : null;
+    return withoutCasts instanceof RexInputRef reference ? reference.getIndex() : null;
   }
 
   static double numericValue(RexNode rex) {
-    RexNode bare = rex;
-    while (bare.getKind() == SqlKind.CAST) {
-      bare = ((RexCall) bare).getOperands().get(0);
+    RexNode withoutCasts = rex;
+    while (withoutCasts.getKind() == SqlKind.CAST) {
+      withoutCasts = ((RexCall) withoutCasts).getOperands().get(0);
     }
-    if (bare instanceof RexLiteral literal
+    if (withoutCasts instanceof RexLiteral literal
         && !literal.isNull()
         && LiteralTranslator.isRepresentable(literal.getType())) {
       Literal value = LiteralTranslator.toLiteral(literal);

@@ -123,21 +123,21 @@ public final class FreeConstants {
    * does not determine a bucket.
    */
   private Optional<Column> column(SqlExpression expression) {
-    if (!(expression instanceof ColumnName written) || written.parts().size() > 2) {
+    if (!(expression instanceof ColumnName columnName) || columnName.parts().size() > 2) {
       return Optional.empty();
     }
     String qualifier =
         reference.alias().map(alias -> alias.name()).orElse(reference.name().table());
-    if (written.parts().size() == 2
-        && (!written.parts().get(0).equalsIgnoreCase(qualifier)
+    if (columnName.parts().size() == 2
+        && (!columnName.parts().get(0).equalsIgnoreCase(qualifier)
             || storedColumn(qualifier).isPresent())) {
       return Optional.empty(); // the name could refer to a field of a struct
     }
     Pattern name =
         Pattern.compile(
-            "\\b" + Pattern.quote(written.last()) + "\\b",
+            "\\b" + Pattern.quote(columnName.last()) + "\\b",
             Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
-    return storedColumn(written.last())
+    return storedColumn(columnName.last())
         .filter(column -> count(name, textAfterWhere) == 1)
         .filter(
             column ->
@@ -151,8 +151,8 @@ public final class FreeConstants {
   }
 
   private int constantIndex(SqlExpression expression) {
-    boolean plain = expression instanceof NumberLiteral || expression instanceof StringLiteral;
-    for (int i = 0; plain && i < text.constants().size(); i++) {
+    boolean isLiteral = expression instanceof NumberLiteral || expression instanceof StringLiteral;
+    for (int i = 0; isLiteral && i < text.constants().size(); i++) {
       Constant constant = text.constants().get(i);
       if (constant.start() == expression.location().start()
           && constant.value().toString().equals(literalText(expression))) {

@@ -194,27 +194,31 @@ public final class PlanTemplate {
         inputs.add(mergeNodes(one.inputs().get(i), other.inputs().get(i)));
       }
       PlanNode merged = one.withInputs(inputs);
-      PlanNode likewise = other.withInputs(inputs);
-      if (merged instanceof Filter filter && likewise instanceof Filter twin) {
-        Expression predicate = mergeExpressions(filter.predicate(), twin.predicate());
+      PlanNode otherMerged = other.withInputs(inputs);
+      if (merged instanceof Filter filter && otherMerged instanceof Filter counterpart) {
+        Expression predicate = mergeExpressions(filter.predicate(), counterpart.predicate());
         merged = new Filter(filter.id(), filter.input(), predicate);
-        likewise = new Filter(twin.id(), twin.input(), predicate);
-      } else if (merged instanceof Project project && likewise instanceof Project twin) {
+        otherMerged = new Filter(counterpart.id(), counterpart.input(), predicate);
+      } else if (merged instanceof Project project && otherMerged instanceof Project counterpart) {
         List<Expression> expressions =
-            mergeExpressionLists(project.expressions(), twin.expressions());
+            mergeExpressionLists(project.expressions(), counterpart.expressions());
         merged = new Project(project.id(), project.input(), expressions);
-        likewise = new Project(twin.id(), twin.input(), expressions);
-      } else if (merged instanceof TableScan scan && likewise instanceof TableScan twin) {
-        plansMatch &= grantSameAccess(scan.decision(), twin.decision());
-        List<Expression> pushed = mergeExpressionLists(scan.scan().pushed(), twin.scan().pushed());
+        otherMerged = new Project(counterpart.id(), counterpart.input(), expressions);
+      } else if (merged instanceof TableScan scan && otherMerged instanceof TableScan counterpart) {
+        plansMatch &= grantSameAccess(scan.decision(), counterpart.decision());
+        List<Expression> pushed =
+            mergeExpressionLists(scan.scan().pushed(), counterpart.scan().pushed());
         merged =
             new TableScan(
                 scan.id(), scan.table(), withPushedConjuncts(scan.scan(), pushed), scan.decision());
-        likewise =
+        otherMerged =
             new TableScan(
-                twin.id(), twin.table(), withPushedConjuncts(twin.scan(), pushed), scan.decision());
+                counterpart.id(),
+                counterpart.table(),
+                withPushedConjuncts(counterpart.scan(), pushed),
+                scan.decision());
       }
-      plansMatch &= merged.equals(likewise);
+      plansMatch &= merged.equals(otherMerged);
       return merged;
     }
 
@@ -253,16 +257,19 @@ public final class PlanTemplate {
         plansMatch = false;
         return one;
       }
-      boolean compares =
+      boolean isComparison =
           one instanceof Call call && FreeConstants.COMPARISONS.contains(call.name());
       List<Expression> children = new ArrayList<>();
       for (int i = 0; i < one.children().size(); i++) {
         Expression child = one.children().get(i);
-        Expression twin = other.children().get(i);
+        Expression counterpart = other.children().get(i);
         children.add(
-            compares && child instanceof Literal a && twin instanceof Literal b && !a.equals(b)
+            isComparison
+                    && child instanceof Literal a
+                    && counterpart instanceof Literal b
+                    && !a.equals(b)
                 ? placeholderFor(a, b)
-                : mergeExpressions(child, twin));
+                : mergeExpressions(child, counterpart));
       }
       Expression merged = withChildren(one, children);
       plansMatch &= merged.equals(withChildren(other, merged.children()));
@@ -273,15 +280,16 @@ public final class PlanTemplate {
      * Returns the placeholder for two literals at the same position in both plans. Exactly one free
      * constant must have these values in the two texts.
      */
-    private Expression placeholderFor(Literal literal, Literal twin) {
+    private Expression placeholderFor(Literal literal, Literal counterpart) {
       int found = -1;
       for (int i = freeConstants.nextSetBit(0); i >= 0; i = freeConstants.nextSetBit(i + 1)) {
-        if (values.get(i).equals(literal.value()) && otherValues.get(i).equals(twin.value())) {
+        if (values.get(i).equals(literal.value())
+            && otherValues.get(i).equals(counterpart.value())) {
           plansMatch &= found < 0;
           found = i;
         }
       }
-      plansMatch &= found >= 0 && literal.type().equals(twin.type());
+      plansMatch &= found >= 0 && literal.type().equals(counterpart.type());
       usedConstants.set(Math.max(found, 0));
       return new Call(
           PLACEHOLDER, literal.type(), List.of(new Literal(DataType.INT, (long) found)));

@@ -124,12 +124,12 @@ public record TextConstants(String shape, List<Constant> constants) {
     /** Reads a number, a keyword, or a name with an optional qualifier. */
     private void readWord() {
       int end = position;
-      boolean digits = true;
+      boolean isAllDigits = true;
       while (end < text.length() && isInWord(text.charAt(end))) {
-        digits &= text.charAt(end) >= '0' && text.charAt(end) <= '9';
+        isAllDigits &= text.charAt(end) >= '0' && text.charAt(end) <= '9';
         end++;
       }
-      if (digits && end - position <= MAX_DIGITS) {
+      if (isAllDigits && end - position <= MAX_DIGITS) {
         constants.add(new Constant(position, Long.valueOf(text.substring(position, end))));
         shape.append(NUMBER_MARKER);
       } else {

@@ -140,7 +140,8 @@ public final class RexTranslator {
    * arguments, are not changed.
    */
   private static Expression withOrigin(String origin, Expression node) {
-    if (origin.isEmpty() || (node instanceof Call known && !known.origin().isEmpty())) {
+    if (origin.isEmpty()
+        || (node instanceof Call existingCall && !existingCall.origin().isEmpty())) {
       return node;
     }
     List<Expression> children =
@@ -178,12 +179,12 @@ public final class RexTranslator {
   private static Expression concatenation(List<Expression> texts) {
     List<Expression> level = texts;
     while (level.size() > 1) {
-      List<Expression> above = new ArrayList<>();
+      List<Expression> nextLevel = new ArrayList<>();
       for (int i = 0; i < level.size(); i += MAX_CONCAT_ARGUMENTS) {
         List<Expression> part = level.subList(i, Math.min(i + MAX_CONCAT_ARGUMENTS, level.size()));
-        above.add(part.size() == 1 ? part.get(0) : new Call(CONCAT, DataType.STRING, part));
+        nextLevel.add(part.size() == 1 ? part.get(0) : new Call(CONCAT, DataType.STRING, part));
       }
-      level = above;
+      level = nextLevel;
     }
     return level.get(0);
   }

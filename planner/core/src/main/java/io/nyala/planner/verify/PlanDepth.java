@@ -53,12 +53,13 @@ public final class PlanDepth {
           }
         });
     if (subqueries.size() > MAX_SUBQUERIES) {
-      int different = new HashSet<>(subqueries).size(); // equal subqueries are computed only once
-      if (different > MAX_SUBQUERIES) {
+      int distinctCount =
+          new HashSet<>(subqueries).size(); // equal subqueries are computed only once
+      if (distinctCount > MAX_SUBQUERIES) {
         throw new NyalaException(
             ErrorCode.STATEMENT_TOO_LARGE,
             "A SELECT has "
-                + different
+                + distinctCount
                 + " subqueries in its expressions; the limit is "
                 + MAX_SUBQUERIES
                 + ". Join their tables instead, or store their results in a table");
@@ -77,7 +78,7 @@ public final class PlanDepth {
     for (PlanFragment fragment : fragments) {
       LongestPath steps = longestPath(fragment.root());
       if (steps.count() > MAX_OPERATOR_DEPTH) {
-        throw tooDeep(
+        throw tooDeepError(
             steps.count()
                 + " steps on top of each other, "
                 + steps.joins()
@@ -93,20 +94,20 @@ public final class PlanDepth {
   private record LongestPath(int count, int joins) {}
 
   private static LongestPath longestPath(PlanNode node) {
-    LongestPath below = new LongestPath(0, 0);
+    LongestPath deepestInput = new LongestPath(0, 0);
     for (PlanNode input : node.inputs()) {
       LongestPath path = longestPath(input);
-      below = path.count() > below.count() ? path : below;
+      deepestInput = path.count() > deepestInput.count() ? path : deepestInput;
     }
     return new LongestPath(
-        below.count() + 1, below.joins() + (node instanceof PlanNode.Join ? 1 : 0));
+        deepestInput.count() + 1, deepestInput.joins() + (node instanceof PlanNode.Join ? 1 : 0));
   }
 
   private static void check(PlanNode node) {
     for (Expression expression : expressions(node)) {
       int levels = depthOf(expression);
       if (levels > MAX_EXPRESSION_DEPTH) {
-        throw tooDeep(
+        throw tooDeepError(
             "an expression with "
                 + levels
                 + " levels; the limit is "
@@ -120,11 +121,11 @@ public final class PlanDepth {
   }
 
   private static int depthOf(Expression expression) {
-    int below = 0;
+    int deepestInput = 0;
     for (Expression child : expression.children()) {
-      below = Math.max(below, depthOf(child));
+      deepestInput = Math.max(deepestInput, depthOf(child));
     }
-    return below + 1;
+    return deepestInput + 1;
   }
 
   private static List<Expression> expressions(PlanNode node) {
@@ -145,7 +146,7 @@ public final class PlanDepth {
 
   private static void check(DataType type, int depth) {
     if (depth > MAX_EXPRESSION_DEPTH) {
-      throw tooDeep(
+      throw tooDeepError(
           "a column whose type has more than "
               + MAX_EXPRESSION_DEPTH
               + " levels. Select only the fields that you need");
@@ -153,8 +154,8 @@ public final class PlanDepth {
     type.children().forEach(child -> check(child, depth + 1));
   }
 
-  private static NyalaException tooDeep(String what) {
+  private static NyalaException tooDeepError(String description) {
     return new NyalaException(
-        ErrorCode.STATEMENT_TOO_LARGE, "The statement is nested too deep: it has " + what);
+        ErrorCode.STATEMENT_TOO_LARGE, "The statement is nested too deep: it has " + description);
   }
 }

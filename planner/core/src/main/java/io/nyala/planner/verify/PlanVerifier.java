@@ -63,9 +63,9 @@ public final class PlanVerifier {
     verifyNode(phase, rel, isProtectedTree, forbidsSubqueries);
   }
 
-  private static NyalaException unsupported(String what) {
+  private static NyalaException unsupported(String description) {
     return new NyalaException(
-        ErrorCode.NOT_SUPPORTED, what + " is not supported; write it as a join");
+        ErrorCode.NOT_SUPPORTED, description + " is not supported; write it as a join");
   }
 
   private static List<DataType> types(RelDataType rowType) {
@@ -155,9 +155,9 @@ public final class PlanVerifier {
    */
   public void verifyDecisions(RelNode rel) {
     if (rel instanceof SecureScan scan) {
-      Set<String> read = new HashSet<>();
-      collectReadColumns("all", scan, scan.inner(), read);
-      if (!new HashSet<>(scan.decision().columns()).containsAll(read)) {
+      Set<String> readColumns = new HashSet<>();
+      collectReadColumns("all", scan, scan.inner(), readColumns);
+      if (!new HashSet<>(scan.decision().columns()).containsAll(readColumns)) {
         throw violation("all", "the decision of a scan does not cover all columns it reads");
       }
       verifyDecisions(scan.inner());
@@ -169,13 +169,14 @@ public final class PlanVerifier {
    * Collects the columns that the scan's own leaf reads. Scans that belong to the policy's
    * subqueries are verified separately.
    */
-  private void collectReadColumns(String phase, SecureScan owner, RelNode rel, Set<String> read) {
+  private void collectReadColumns(
+      String phase, SecureScan owner, RelNode rel, Set<String> readColumns) {
     if (rel instanceof StoredScan scan) {
       if (!scan.table().name().equals(owner.table().name())) {
         throw violation(phase, "a protected scan reads another table");
       }
       for (int i = 0; i < scan.columns().size(); i++) {
-        read.add(scan.column(i).name());
+        readColumns.add(scan.column(i).name());
       }
       return;
     }
@@ -184,12 +185,13 @@ public final class PlanVerifier {
       return;
     }
     for (RelNode input : rel.getInputs()) {
-      collectReadColumns(phase, owner, input, read);
+      collectReadColumns(phase, owner, input, readColumns);
     }
   }
 
-  private static NyalaException violation(String phase, String what) {
+  private static NyalaException violation(String phase, String description) {
     return new NyalaException(
-        ErrorCode.INTERNAL_ERROR, "plan verification failed after phase " + phase + ": " + what);
+        ErrorCode.INTERNAL_ERROR,
+        "plan verification failed after phase " + phase + ": " + description);
   }
 }

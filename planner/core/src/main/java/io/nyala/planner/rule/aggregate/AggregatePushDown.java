@@ -100,9 +100,9 @@ public final class AggregatePushDown {
         fields.stream()
             .allMatch(
                 field -> ExpressionTraits.isMovable(field) && !UserSqlFunction.isAggregate(field));
-    List<RexNode> read = fields;
+    List<RexNode> aggregateInputs = fields;
     if (!movable
-        || !aggregate.getAggCallList().stream().allMatch(call -> isMergeable(call, read))
+        || !aggregate.getAggCallList().stream().allMatch(call -> isMergeable(call, aggregateInputs))
         || !(input instanceof Join join)
         || !ExpressionTraits.isMovable(join.getCondition())) {
       return Optional.empty();
@@ -191,17 +191,17 @@ public final class AggregatePushDown {
       }
       // The input of the lower aggregate: the fields that are needed above it, then the group keys,
       // then the arguments of the calls.
-      List<RexNode> inner = new ArrayList<>();
-      List<Integer> compared = fieldsNeededAbove();
-      compared.forEach(field -> inner.add(RelNodes.field(side, field - offset)));
+      List<RexNode> partialInputs = new ArrayList<>();
+      List<Integer> fieldsKeptAsKeys = fieldsNeededAbove();
+      fieldsKeptAsKeys.forEach(field -> partialInputs.add(RelNodes.field(side, field - offset)));
       for (int key : keys) {
         if (readsOnlyThisSide(fields.get(key))) {
-          inner.add(toSideFields(fields.get(key)));
+          partialInputs.add(toSideFields(fields.get(key)));
         }
       }
-      int groups = inner.size();
-      boolean exact =
-          inner.stream()
+      int groups = partialInputs.size();
+      boolean hasExactKeys =
+          partialInputs.stream()
               .noneMatch(
                   key ->
                       ExpressionTraits.hasDistinguishableEqualValues(
@@ -210,14 +210,14 @@ public final class AggregatePushDown {
       for (AggregateCall call : aggregate.getAggCallList()) {
         List<Integer> positions = new ArrayList<>();
         for (int argument : call.getArgList()) {
-          positions.add(inner.size());
-          inner.add(toSideFields(fields.get(argument)));
+          positions.add(partialInputs.size());
+          partialInputs.add(toSideFields(fields.get(argument)));
         }
         arguments.add(positions);
       }
-      RelNode rows = RelNodes.project(side, inner, columnNames(inner.size()));
-      return exact && groups > 0 && isProfitable(rows, groups)
-          ? Optional.of(joinAndMerge(partialAggregate(rows, groups, arguments), compared))
+      RelNode rows = RelNodes.project(side, partialInputs, columnNames(partialInputs.size()));
+      return hasExactKeys && groups > 0 && isProfitable(rows, groups)
+          ? Optional.of(joinAndMerge(partialAggregate(rows, groups, arguments), fieldsKeptAsKeys))
           : Optional.empty();
     }
 
@@ -288,17 +288,17 @@ public final class AggregatePushDown {
     /**
      * Builds the same join over the groups, and the aggregate that merges their partial results.
      */
-    private RelNode joinAndMerge(RelNode partial, List<Integer> compared) {
+    private RelNode joinAndMerge(RelNode partial, List<Integer> fieldsKeptAsKeys) {
       RelNode other = isLeftSide ? join.getRight() : join.getLeft();
-      int partialAt = isLeftSide ? 0 : other.getRowType().getFieldCount();
-      int otherAt = isLeftSide ? partial.getRowType().getFieldCount() : 0;
-      int otherWas = isLeftSide ? side.getRowType().getFieldCount() : 0;
-      IntUnaryOperator moved =
+      int partialOffset = isLeftSide ? 0 : other.getRowType().getFieldCount();
+      int otherOffset = isLeftSide ? partial.getRowType().getFieldCount() : 0;
+      int previousOtherOffset = isLeftSide ? side.getRowType().getFieldCount() : 0;
+      IntUnaryOperator remapField =
           field ->
               sideFields.get(field)
-                  ? partialAt + compared.indexOf(field)
-                  : field - otherWas + otherAt;
-      RexNode condition = RelNodes.shift(join.getCondition(), moved);
+                  ? partialOffset + fieldsKeptAsKeys.indexOf(field)
+                  : field - previousOtherOffset + otherOffset;
+      RexNode condition = RelNodes.shift(join.getCondition(), remapField);
       RelNode joined =
           RelNodes.join(
               isLeftSide ? partial : other,
@@ -306,12 +306,12 @@ public final class AggregatePushDown {
               RelOptUtil.conjunctions(condition),
               join.getJoinType());
       List<RexNode> columns = new ArrayList<>();
-      int next = partialAt + compared.size();
+      int next = partialOffset + fieldsKeptAsKeys.size();
       for (int key : keys) {
         columns.add(
             readsOnlyThisSide(fields.get(key))
                 ? RelNodes.field(joined, next++)
-                : RelNodes.shift(fields.get(key), moved));
+                : RelNodes.shift(fields.get(key), remapField));
       }
       int results = next;
       for (int i = 0; i < aggregate.getAggCallList().size(); i++) {
@@ -342,8 +342,8 @@ public final class AggregatePushDown {
                 "m" + merging.size()));
       }
       for (int sum : overflowingSums()) {
-        List<Integer> lost = List.of(keys.size() + merging.size());
-        merging.add(createCall(SqlStdOperatorTable.MAX, lost, rows, "l" + sum));
+        List<Integer> overflowColumn = List.of(keys.size() + merging.size());
+        merging.add(createCall(SqlStdOperatorTable.MAX, overflowColumn, rows, "l" + sum));
       }
       return merging;
     }
@@ -355,22 +355,24 @@ public final class AggregatePushDown {
     private RelNode castToOriginalTypes(RelNode merged) {
       HiveRexBuilder builder = RelClusters.rexBuilder(merged.getCluster());
       List<RexNode> columns = new ArrayList<>();
-      List<Integer> longSums = overflowingSums();
+      List<Integer> overflowingSumIndexes = overflowingSums();
       int width = aggregate.getRowType().getFieldCount();
       for (int i = 0; i < width; i++) {
         RexNode column = RelNodes.field(merged, i);
-        int sum = longSums.indexOf(i - keys.size());
+        int sum = overflowingSumIndexes.indexOf(i - keys.size());
         if (sum >= 0) {
           column = PartialSums.total(builder, column, RelNodes.field(merged, width + sum));
         }
-        RelDataType wanted = aggregate.getRowType().getFieldList().get(i).getType();
+        RelDataType targetType = aggregate.getRowType().getFieldList().get(i).getType();
         RexNode cast =
-            RelTypes.toDataType(column.getType()).equals(RelTypes.toDataType(wanted))
+            RelTypes.toDataType(column.getType()).equals(RelTypes.toDataType(targetType))
                 ? column
-                : builder.cast(column, RelTypes.toDataType(wanted));
+                : builder.cast(column, RelTypes.toDataType(targetType));
         // COUNT is never NULL, and the nodes above rely on that
         columns.add(
-            cast.getType().equals(wanted) ? cast : builder.makeAbstractCast(wanted, cast, false));
+            cast.getType().equals(targetType)
+                ? cast
+                : builder.makeAbstractCast(targetType, cast, false));
       }
       return RelNodes.project(merged, columns, aggregate.getRowType().getFieldNames());
     }

@@ -63,12 +63,12 @@ public final class AggregateRewrite {
     List<AggregateCall> calls = new ArrayList<>();
     boolean changed = false;
     for (AggregateCall call : aggregate.getAggCallList()) {
-      boolean useless =
+      boolean isDistinctRedundant =
           call.isDistinct()
               && (call.getAggregation().getKind() == SqlKind.MIN
                   || call.getAggregation().getKind() == SqlKind.MAX);
-      changed |= useless;
-      calls.add(useless ? call.withDistinct(false) : call);
+      changed |= isDistinctRedundant;
+      calls.add(isDistinctRedundant ? call.withDistinct(false) : call);
     }
     return changed
         ? LogicalAggregate.create(
@@ -82,10 +82,10 @@ public final class AggregateRewrite {
 
   /** Replaces aggregate functions that only Calcite's own rules create. */
   private static RelNode withoutInternalCalls(Aggregate aggregate) {
-    boolean internal =
+    boolean hasInternalCalls =
         aggregate.getAggCallList().stream()
             .anyMatch(call -> isLiteral(call) || call.getAggregation().getKind() == SqlKind.SUM0);
-    if (!internal) {
+    if (!hasInternalCalls) {
       return aggregate;
     }
     RexBuilder builder = aggregate.getCluster().getRexBuilder();
@@ -178,7 +178,7 @@ public final class AggregateRewrite {
     }
     List<AggregateCall> calls = aggregate.getAggCallList();
     Set<Integer> arguments = Set.copyOf(calls.get(0).getArgList());
-    boolean fits =
+    boolean allDistinctOverSameArguments =
         calls.stream()
             .allMatch(
                 call ->
@@ -186,7 +186,7 @@ public final class AggregateRewrite {
                         && call.filterArg < 0
                         && !call.getArgList().isEmpty()
                         && Set.copyOf(call.getArgList()).equals(arguments));
-    if (!fits) {
+    if (!allDistinctOverSameArguments) {
       return rel;
     }
     ImmutableBitSet inner = aggregate.getGroupSet().union(ImmutableBitSet.of(arguments));

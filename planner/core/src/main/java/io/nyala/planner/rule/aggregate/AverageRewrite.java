@@ -55,8 +55,8 @@ public final class AverageRewrite {
     List<AggregateCall> calls = new ArrayList<>();
     for (AggregateCall call : aggregate.getAggCallList()) {
       if (isAverage(call)) {
-        calls.add(call(aggregate, SqlStdOperatorTable.SUM, call, calls.size()));
-        calls.add(call(aggregate, SqlStdOperatorTable.COUNT, call, calls.size()));
+        calls.add(createCall(aggregate, SqlStdOperatorTable.SUM, call, calls.size()));
+        calls.add(createCall(aggregate, SqlStdOperatorTable.COUNT, call, calls.size()));
       } else {
         calls.add(call);
       }
@@ -72,7 +72,7 @@ public final class AverageRewrite {
                 calls)));
   }
 
-  private static AggregateCall call(
+  private static AggregateCall createCall(
       Aggregate aggregate, SqlAggFunction function, AggregateCall average, int number) {
     return AggregateCall.create(
         SqlParserPos.ZERO,
@@ -138,9 +138,9 @@ public final class AverageRewrite {
    */
   public static Optional<RexNode> quotient(
       HiveRexBuilder builder, RexNode sum, RexNode count, DataType type) {
-    DataType operand = type instanceof DecimalType ? null : DataType.DOUBLE;
-    RexNode dividend = operand == null ? sum : builder.cast(sum, operand);
-    RexNode divisor = operand == null ? count : builder.cast(count, operand);
+    DataType operandType = type instanceof DecimalType ? null : DataType.DOUBLE;
+    RexNode dividend = operandType == null ? sum : builder.cast(sum, operandType);
+    RexNode divisor = operandType == null ? count : builder.cast(count, operandType);
     ResolvedFunction divide =
         BuiltInFunctions.registry()
             .resolve(

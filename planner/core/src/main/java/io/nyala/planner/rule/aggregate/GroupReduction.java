@@ -170,16 +170,16 @@ public final class GroupReduction {
     }
     // calls of user-defined aggregate functions must stay in the projection directly below their
     // aggregate
-    boolean calls =
+    boolean callsUserAggregate =
         input instanceof Project project
             && project.getProjects().stream().anyMatch(UserSqlFunction::isAggregate);
-    if (calls
+    if (callsUserAggregate
         || inputFields.isEmpty()
         || !isProfitable(input, inputFields, other, otherFields)
         || !isRepeatable(other)) {
       return Optional.empty();
     }
-    RelNode wanted = RelNodes.projectFields(other, otherFields);
+    RelNode matchingKeys = RelNodes.projectFields(other, otherFields);
     int width = input.getRowType().getFieldCount();
     List<RexNode> condition = new ArrayList<>();
     for (int i = 0; i < inputFields.size(); i++) {
@@ -190,9 +190,10 @@ public final class GroupReduction {
               .makeCall(
                   SqlStdOperatorTable.EQUALS,
                   RelNodes.field(input, inputFields.get(i)),
-                  new RexInputRef(width + i, wanted.getRowType().getFieldList().get(i).getType())));
+                  new RexInputRef(
+                      width + i, matchingKeys.getRowType().getFieldList().get(i).getType())));
     }
-    RelNode reduced = RelNodes.join(input, wanted, condition, JoinRelType.SEMI);
+    RelNode reduced = RelNodes.join(input, matchingKeys, condition, JoinRelType.SEMI);
     return Optional.of(aggregate.copy(aggregate.getTraitSet(), ImmutableList.of(reduced)));
   }
 
@@ -202,11 +203,12 @@ public final class GroupReduction {
         || !estimator.estimate(other).isFromStatistics()) {
       return false;
     }
-    double kept =
+    double remainingGroupShare =
         Estimator.estimateGroups(estimator.estimate(other), otherFields)
             / Estimator.estimateGroups(estimator.estimate(input), inputFields);
-    double saved = estimator.estimate(input).rows() * (1 - kept) * AGGREGATION_WEIGHT;
-    return kept <= MAX_REMAINING_GROUP_SHARE && saved > cost(other);
+    double savedCost =
+        estimator.estimate(input).rows() * (1 - remainingGroupShare) * AGGREGATION_WEIGHT;
+    return remainingGroupShare <= MAX_REMAINING_GROUP_SHARE && savedCost > cost(other);
   }
 
   /** Returns whether a tree returns the same rows each time it is evaluated. */

@@ -53,15 +53,17 @@ public final class PartialSums {
    * Returns the total of all values.
    *
    * @param sums the SUM of the partial sums
-   * @param lost the MAX of {@link #overflowedValues} over all parts
+   * @param maxOverflowedCount the MAX of {@link #overflowedValues} over all parts
    */
-  public static RexNode total(HiveRexBuilder builder, RexNode sums, RexNode lost) {
+  public static RexNode total(HiveRexBuilder builder, RexNode sums, RexNode maxOverflowedCount) {
     return builder.makeCall(
         sums.getType(),
         SqlStdOperatorTable.CASE,
         List.of(
             builder.makeCall(
-                SqlStdOperatorTable.GREATER_THAN, lost, builder.literal(0L, DataType.BIGINT)),
+                SqlStdOperatorTable.GREATER_THAN,
+                maxOverflowedCount,
+                builder.literal(0L, DataType.BIGINT)),
             builder.makeNullLiteral(sums.getType()),
             sums));
   }

@@ -58,10 +58,10 @@ final class InnermostUserCalls extends RexShuttle {
   @Override
   public RexNode visitCall(RexCall call) {
     if (UserFunctionColumns.isUserFunction(call)) {
-      boolean waits =
+      boolean dependsOnOtherUserCall =
           call.getOperands().stream().anyMatch(UserFunctionExtraction::callsUserFunction)
               || conditions.stream().anyMatch(UserFunctionExtraction::callsUserFunction);
-      return waits ? super.visitCall(call) : registerCall(call);
+      return dependsOnOtherUserCall ? super.visitCall(call) : registerCall(call);
     }
     return switch (call.getKind()) {
       case CASE -> visitCase(call);
@@ -110,38 +110,41 @@ final class InnermostUserCalls extends RexShuttle {
    * Visits the operands of AND or OR. Each operand is needed only if the preceding ones have not
    * decided the result.
    */
-  private RexNode visitShortCircuit(RexCall call, SqlOperator undecided) {
+  private RexNode visitShortCircuit(RexCall call, SqlOperator undecidedTest) {
     List<RexNode> operands = new ArrayList<>();
-    List<RexNode> outside = conditions;
-    List<RexNode> open = outside;
+    List<RexNode> enclosingConditions = conditions;
+    List<RexNode> activeConditions = enclosingConditions;
     for (RexNode operand : call.getOperands()) {
-      operands.add(visitUnderConditions(open, () -> operand.accept(this)));
-      open = withCondition(open, builder.makeCall(undecided, operand));
+      operands.add(visitUnderConditions(activeConditions, () -> operand.accept(this)));
+      activeConditions = withCondition(activeConditions, builder.makeCall(undecidedTest, operand));
     }
     return call.clone(call.getType(), operands);
   }
 
   private RexNode visitCase(RexCall call) {
     List<RexNode> operands = new ArrayList<>();
-    List<RexNode> open = conditions;
+    List<RexNode> activeConditions = conditions;
     int last = call.getOperands().size() - 1;
     for (int i = 0; i < last; i += 2) {
       RexNode when = call.getOperands().get(i);
       RexNode then = call.getOperands().get(i + 1);
-      operands.add(visitUnderConditions(open, () -> when.accept(this)));
-      operands.add(visitUnderConditions(withCondition(open, when), () -> then.accept(this)));
-      open = withCondition(open, builder.makeCall(SqlStdOperatorTable.IS_NOT_TRUE, when));
+      operands.add(visitUnderConditions(activeConditions, () -> when.accept(this)));
+      operands.add(
+          visitUnderConditions(withCondition(activeConditions, when), () -> then.accept(this)));
+      activeConditions =
+          withCondition(activeConditions, builder.makeCall(SqlStdOperatorTable.IS_NOT_TRUE, when));
     }
-    operands.add(visitUnderConditions(open, () -> call.getOperands().get(last).accept(this)));
+    operands.add(
+        visitUnderConditions(activeConditions, () -> call.getOperands().get(last).accept(this)));
     return call.clone(call.getType(), operands);
   }
 
   private RexNode visitUnderConditions(
       List<RexNode> newConditions, java.util.function.Supplier<RexNode> visit) {
-    List<RexNode> outside = conditions;
+    List<RexNode> enclosingConditions = conditions;
     conditions = newConditions;
     RexNode result = visit.get();
-    conditions = outside;
+    conditions = enclosingConditions;
     return result;
   }
 
@@ -153,8 +156,8 @@ final class InnermostUserCalls extends RexShuttle {
     if (!RexUtil.isDeterministic(condition) || RexOver.containsOver(condition)) {
       return all;
     }
-    List<RexNode> more = new ArrayList<>(all);
-    more.add(condition);
-    return more;
+    List<RexNode> extended = new ArrayList<>(all);
+    extended.add(condition);
+    return extended;
   }
 }

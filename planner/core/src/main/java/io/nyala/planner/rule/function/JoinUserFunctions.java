@@ -58,7 +58,7 @@ final class JoinUserFunctions {
                 }));
     List<RexNode> leftValues = left.compute(leftCalls);
     List<RexNode> rightValues = right.compute(rightCalls);
-    int widened = left.rel().getRowType().getFieldCount();
+    int newLeftCount = left.rel().getRowType().getFieldCount();
     List<RexNode> conditions = new ArrayList<>();
     int[] next = new int[2];
     for (RexNode conjunct : conjuncts) {
@@ -68,7 +68,7 @@ final class JoinUserFunctions {
                 @Override
                 RexNode visitUserCall(RexCall call) {
                   return readsRightSide(call)
-                      ? RexUtil.shift(rightValues.get(next[1]++), widened)
+                      ? RexUtil.shift(rightValues.get(next[1]++), newLeftCount)
                       : leftValues.get(next[0]++);
                 }
 
@@ -76,7 +76,7 @@ final class JoinUserFunctions {
                 public RexNode visitInputRef(RexInputRef reference) {
                   return reference.getIndex() < leftCount
                       ? reference
-                      : RexUtil.shift(reference, widened - leftCount);
+                      : RexUtil.shift(reference, newLeftCount - leftCount);
                 }
               }));
     }
@@ -88,7 +88,7 @@ final class JoinUserFunctions {
             right.rel(),
             join.getJoinType(),
             join.isSemiJoinDone());
-    return dropAppendedFields(joined, widened);
+    return dropAppendedFields(joined, newLeftCount);
   }
 
   private boolean readsRightSide(RexCall call) {
@@ -96,11 +96,11 @@ final class JoinUserFunctions {
   }
 
   /** Drops the columns that were appended to each side. */
-  private RelNode dropAppendedFields(RelNode joined, int widened) {
+  private RelNode dropAppendedFields(RelNode joined, int newLeftCount) {
     List<RexNode> fields = new ArrayList<>();
     int count = join.getRowType().getFieldCount();
     for (int i = 0; i < count; i++) {
-      fields.add(builder.makeInputRef(joined, i < leftCount ? i : i - leftCount + widened));
+      fields.add(builder.makeInputRef(joined, i < leftCount ? i : i - leftCount + newLeftCount));
     }
     return LogicalProject.create(
         joined, List.of(), fields, join.getRowType().getFieldNames(), Set.of());

@@ -40,10 +40,10 @@ final class UserAggregateExtraction {
     RexBuilder builder = aggregate.getCluster().getRexBuilder();
     List<RexNode> columns = new ArrayList<>();
     List<String> names = new ArrayList<>();
-    int[] plain = new int[project.getProjects().size()];
-    for (int i = 0; i < plain.length; i++) {
+    int[] columnPositions = new int[project.getProjects().size()];
+    for (int i = 0; i < columnPositions.length; i++) {
       if (!UserSqlFunction.isAggregate(project.getProjects().get(i))) {
-        plain[i] = columns.size();
+        columnPositions[i] = columns.size();
         columns.add(project.getProjects().get(i));
         names.add("$f" + names.size());
       }
@@ -65,9 +65,10 @@ final class UserAggregateExtraction {
     }
     RelNode computed =
         LogicalProject.create(project.getInput(), List.of(), columns, names, Set.of());
-    List<Integer> keys = aggregate.getGroupSet().toList().stream().map(key -> plain[key]).toList();
+    List<Integer> keys =
+        aggregate.getGroupSet().toList().stream().map(key -> columnPositions[key]).toList();
     RelNode grouped = RowsByGroup.create(computed, keys);
-    int last = computed.getRowType().getFieldCount();
+    int lastRowFlagField = computed.getRowType().getFieldCount();
     for (RexNode each : project.getProjects()) {
       if (UserSqlFunction.isAggregate(each)) {
         List<Integer> positions = arguments.get(calls.size());
@@ -80,15 +81,17 @@ final class UserAggregateExtraction {
         }
         calls.add(
             new Call(
-                (UserSqlFunction) ((RexCall) each).getOperator(), fields, OptionalInt.of(last)));
+                (UserSqlFunction) ((RexCall) each).getOperator(),
+                fields,
+                OptionalInt.of(lastRowFlagField)));
       }
     }
     RelNode values = UserFunctionCalls.create(grouped, calls);
     List<RexNode> outputs = new ArrayList<>();
-    int next = last + 1;
-    for (int i = 0; i < plain.length; i++) {
-      boolean value = UserSqlFunction.isAggregate(project.getProjects().get(i));
-      outputs.add(builder.makeInputRef(values, value ? next++ : plain[i]));
+    int next = lastRowFlagField + 1;
+    for (int i = 0; i < columnPositions.length; i++) {
+      boolean isUserAggregate = UserSqlFunction.isAggregate(project.getProjects().get(i));
+      outputs.add(builder.makeInputRef(values, isUserAggregate ? next++ : columnPositions[i]));
     }
     return aggregate.copy(
         aggregate.getTraitSet(),

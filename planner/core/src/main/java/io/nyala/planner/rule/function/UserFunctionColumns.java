@@ -47,11 +47,11 @@ final class UserFunctionColumns {
   }
 
   private List<RexNode> computeOneRound(List<RexNode> expressions) {
-    InnermostUserCalls ready = new InnermostUserCalls(builder);
-    expressions.forEach(ready::collect);
+    InnermostUserCalls innermostCalls = new InnermostUserCalls(builder);
+    expressions.forEach(innermostCalls::collect);
     IndexedList<RexNode> computed = new IndexedList<>();
     List<Call> calls = new ArrayList<>();
-    for (InnermostUserCalls.InnermostCall each : ready.calls()) {
+    for (InnermostUserCalls.InnermostCall each : innermostCalls.calls()) {
       @Nullable RexNode condition = RexUtil.composeConjunction(builder, each.conditions(), true);
       List<RexNode> arguments = new ArrayList<>();
       for (RexNode operand : each.call().getOperands()) {
@@ -74,7 +74,8 @@ final class UserFunctionColumns {
     }
     int first = rel.getRowType().getFieldCount();
     rel = UserFunctionCalls.create(rel, calls);
-    return ready.replaceCalls(expressions, call -> builder.makeInputRef(rel, first + call));
+    return innermostCalls.replaceCalls(
+        expressions, call -> builder.makeInputRef(rel, first + call));
   }
 
   /**
@@ -98,12 +99,12 @@ final class UserFunctionColumns {
     if (argument instanceof RexInputRef reference) {
       return reference;
     }
-    int known = RexUtil.isDeterministic(argument) ? computed.indexOf(argument) : -1;
-    if (known < 0) {
-      known = computed.size();
+    int position = RexUtil.isDeterministic(argument) ? computed.indexOf(argument) : -1;
+    if (position < 0) {
+      position = computed.size();
       computed.append(argument);
     }
-    return new RexInputRef(rel.getRowType().getFieldCount() + known, argument.getType());
+    return new RexInputRef(rel.getRowType().getFieldCount() + position, argument.getType());
   }
 
   private RelNode appendFields(List<RexNode> computed) {

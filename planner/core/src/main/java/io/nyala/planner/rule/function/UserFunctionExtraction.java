@@ -63,12 +63,13 @@ public final class UserFunctionExtraction {
   }
 
   private static RelNode rewriteFilter(RelNode input, List<RexNode> conjuncts) {
-    List<RexNode> plain = new ArrayList<>();
-    List<RexNode> calling = new ArrayList<>();
-    conjuncts.forEach(each -> (callsUserFunction(each) ? calling : plain).add(each));
+    List<RexNode> plainConjuncts = new ArrayList<>();
+    List<RexNode> conjunctsWithCalls = new ArrayList<>();
+    conjuncts.forEach(
+        each -> (callsUserFunction(each) ? conjunctsWithCalls : plainConjuncts).add(each));
     UserFunctionColumns columns =
-        new UserFunctionColumns(plain.isEmpty() ? input : filterOf(input, plain));
-    List<RexNode> computed = columns.compute(calling);
+        new UserFunctionColumns(plainConjuncts.isEmpty() ? input : filterOf(input, plainConjuncts));
+    List<RexNode> computed = columns.compute(conjunctsWithCalls);
     return dropAppendedFields(filterOf(columns.rel(), computed), input);
   }
 
@@ -78,10 +79,11 @@ public final class UserFunctionExtraction {
   }
 
   /**
-   * Drops the fields that were appended to {@code rel}, so that it has the fields of {@code shape}.
+   * Drops the fields that were appended to {@code rel}, so that it has the fields of {@code
+   * originalInput}.
    */
-  private static RelNode dropAppendedFields(RelNode rel, RelNode shape) {
-    int count = shape.getRowType().getFieldCount();
+  private static RelNode dropAppendedFields(RelNode rel, RelNode originalInput) {
+    int count = originalInput.getRowType().getFieldCount();
     if (rel.getRowType().getFieldCount() == count) {
       return rel;
     }
@@ -90,7 +92,7 @@ public final class UserFunctionExtraction {
       fields.add(rel.getCluster().getRexBuilder().makeInputRef(rel, i));
     }
     return LogicalProject.create(
-        rel, List.of(), fields, shape.getRowType().getFieldNames(), java.util.Set.of());
+        rel, List.of(), fields, originalInput.getRowType().getFieldNames(), java.util.Set.of());
   }
 
   /**
@@ -99,19 +101,22 @@ public final class UserFunctionExtraction {
    */
   private static RelNode rewriteJoin(Join join) {
     ImmutableBitSet leftFields = ImmutableBitSet.range(join.getLeft().getRowType().getFieldCount());
-    List<RexNode> kept = new ArrayList<>();
-    List<RexNode> after = new ArrayList<>();
+    List<RexNode> oneSidedConjuncts = new ArrayList<>();
+    List<RexNode> twoSidedConjuncts = new ArrayList<>();
     for (RexNode conjunct : RelOptUtil.conjunctions(join.getCondition())) {
-      (new UserCallFinder().isOneSided(conjunct, leftFields) ? kept : after).add(conjunct);
+      (new UserCallFinder().isOneSided(conjunct, leftFields)
+              ? oneSidedConjuncts
+              : twoSidedConjuncts)
+          .add(conjunct);
     }
-    if (!after.isEmpty() && join.getJoinType() != JoinRelType.INNER) {
+    if (!twoSidedConjuncts.isEmpty() && join.getJoinType() != JoinRelType.INNER) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "A user-defined function in the condition of an outer join, IN or EXISTS may use columns"
               + " of only one side");
     }
-    RelNode joined = new JoinUserFunctions(join).withConditions(kept);
-    return after.isEmpty() ? joined : rewriteFilter(joined, after);
+    RelNode joined = new JoinUserFunctions(join).withConditions(oneSidedConjuncts);
+    return twoSidedConjuncts.isEmpty() ? joined : rewriteFilter(joined, twoSidedConjuncts);
   }
 
   /** Searches for calls of user-defined functions. */

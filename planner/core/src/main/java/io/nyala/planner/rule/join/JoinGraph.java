@@ -113,11 +113,12 @@ final class JoinGraph {
     List<Integer> merged = new ArrayList<>();
     equivalenceClasses.removeIf(
         members -> {
-          boolean touches = members.contains(left.getIndex()) || members.contains(right.getIndex());
-          if (touches) {
+          boolean containsEitherColumn =
+              members.contains(left.getIndex()) || members.contains(right.getIndex());
+          if (containsEitherColumn) {
             merged.addAll(members);
           }
-          return touches;
+          return containsEitherColumn;
         });
     for (int field : List.of(left.getIndex(), right.getIndex())) {
       if (!merged.contains(field)) {
@@ -144,12 +145,12 @@ final class JoinGraph {
   }
 
   double rows(long set) {
-    Double known = rowsByInputSet.get(set);
-    if (known == null) {
-      known = computeRows(set);
-      rowsByInputSet.put(set, known);
+    Double cached = rowsByInputSet.get(set);
+    if (cached == null) {
+      cached = computeRows(set);
+      rowsByInputSet.put(set, cached);
     }
-    return known;
+    return cached;
   }
 
   double bytes(long set) {
@@ -164,11 +165,11 @@ final class JoinGraph {
 
   private double computeRows(long set) {
     double product = 1;
-    for (long rest = set; rest != 0; rest &= rest - 1) {
-      product *= Math.max(1, estimates.get(Long.numberOfTrailingZeros(rest)).rows());
+    for (long remainingInputs = set; remainingInputs != 0; remainingInputs &= remainingInputs - 1) {
+      product *= Math.max(1, estimates.get(Long.numberOfTrailingZeros(remainingInputs)).rows());
     }
-    for (DistinctCount[] ofClass : distinctCounts()) {
-      product *= classSelectivity(ofClass, set);
+    for (DistinctCount[] classCounts : distinctCounts()) {
+      product *= classSelectivity(classCounts, set);
     }
     product *= dependentKeyCorrection(set);
     for (int i = 0; i < otherConjuncts.size(); i++) {
@@ -196,9 +197,10 @@ final class JoinGraph {
    * be a foreign key to the smallest input of the class.
    */
   private DistinctCount[] distinctCounts(List<Integer> members) {
-    double domain = Double.MAX_VALUE;
+    double smallestInputRows = Double.MAX_VALUE;
     for (int field : members) {
-      domain = Math.min(domain, Math.max(1, estimates.get(leafOfField[field]).rows()));
+      smallestInputRows =
+          Math.min(smallestInputRows, Math.max(1, estimates.get(leafOfField[field]).rows()));
     }
     Map<Integer, Double> byLeaf = new TreeMap<>();
     for (int field : members) {
@@ -207,7 +209,7 @@ final class JoinGraph {
       double rowsOfLeaf = Math.max(1, estimates.get(leaf).rows());
       byLeaf.merge(
           leaf,
-          column.hasDistinct() ? Math.min(column.distinctValues(), rowsOfLeaf) : domain,
+          column.hasDistinct() ? Math.min(column.distinctValues(), rowsOfLeaf) : smallestInputRows,
           Math::min);
     }
     return byLeaf.entrySet().stream()
@@ -220,10 +222,10 @@ final class JoinGraph {
    * Returns the selectivity of the equalities of a class within a set of inputs. It is the product
    * of 1 / (distinct values) over all inputs except the one with the fewest distinct values.
    */
-  private static double classSelectivity(DistinctCount[] ofClass, long set) {
+  private static double classSelectivity(DistinctCount[] classCounts, long set) {
     double selectivity = 1;
     boolean first = true;
-    for (DistinctCount each : ofClass) {
+    for (DistinctCount each : classCounts) {
       if ((set >> each.leaf() & 1) != 0) {
         selectivity /= first ? 1 : Math.max(1, each.values());
         first = false;
@@ -237,20 +239,20 @@ final class JoinGraph {
    * combinations of values than there are rows, so the product of their selectivities is too small.
    */
   private double dependentKeyCorrection(long set) {
-    double[][] known = dependencyCorrections;
-    if (known == null) {
-      known = new double[leaves.size()][leaves.size()];
+    double[][] cached = dependencyCorrections;
+    if (cached == null) {
+      cached = new double[leaves.size()][leaves.size()];
       for (int a = 0; a < leaves.size(); a++) {
         for (int b = a + 1; b < leaves.size(); b++) {
-          known[a][b] = dependentKeyCorrection(a, b);
+          cached[a][b] = dependentKeyCorrection(a, b);
         }
       }
-      dependencyCorrections = known;
+      dependencyCorrections = cached;
     }
     double correction = 1;
-    for (long rest = set; rest != 0; rest &= rest - 1) {
-      double[] ofLeaf = known[Long.numberOfTrailingZeros(rest)];
-      for (long other = rest & (rest - 1); other != 0; other &= other - 1) {
+    for (long remainingInputs = set; remainingInputs != 0; remainingInputs &= remainingInputs - 1) {
+      double[] ofLeaf = cached[Long.numberOfTrailingZeros(remainingInputs)];
+      for (long other = remainingInputs & (remainingInputs - 1); other != 0; other &= other - 1) {
         correction *= ofLeaf[Long.numberOfTrailingZeros(other)];
       }
     }
@@ -261,22 +263,22 @@ final class JoinGraph {
     double independent = 1;
     double combinationsA = 1;
     double combinationsB = 1;
-    int shared = 0;
-    for (DistinctCount[] ofClass : distinctCounts()) {
+    int sharedKeyCount = 0;
+    for (DistinctCount[] classCounts : distinctCounts()) {
       double ofA = 0;
       double ofB = 0;
-      for (DistinctCount each : ofClass) {
+      for (DistinctCount each : classCounts) {
         ofA = each.leaf() == a ? each.values() : ofA;
         ofB = each.leaf() == b ? each.values() : ofB;
       }
       if (ofA > 0 && ofB > 0) {
-        shared++;
+        sharedKeyCount++;
         independent *= Math.max(ofA, ofB);
         combinationsA *= ofA;
         combinationsB *= ofB;
       }
     }
-    if (shared < 2) {
+    if (sharedKeyCount < 2) {
       return 1;
     }
     double combined =

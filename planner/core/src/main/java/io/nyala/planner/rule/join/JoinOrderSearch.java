@@ -63,7 +63,7 @@ final class JoinOrderSearch {
     return result;
   }
 
-  private @Nullable Tree bestSplit(Tree[] best, int set, boolean cross) {
+  private @Nullable Tree bestSplit(Tree[] best, int set, boolean isCrossJoin) {
     Tree cheapest = null;
     int lowest = Integer.lowestOneBit(set);
     // Enumerates the proper subsets of the set. Only those with its lowest input are used, so that
@@ -77,10 +77,10 @@ final class JoinOrderSearch {
       if (left == null || right == null) {
         continue;
       }
-      if (!cross && !graph.areConnected(part, set ^ part)) {
+      if (!isCrossJoin && !graph.areConnected(part, set ^ part)) {
         continue;
       }
-      Tree joined = join(left, right, cross && !graph.areConnected(part, set ^ part));
+      Tree joined = join(left, right, isCrossJoin && !graph.areConnected(part, set ^ part));
       if (cheapest == null || joined.cost() < cheapest.cost()) {
         cheapest = joined;
       }
@@ -122,7 +122,7 @@ final class JoinOrderSearch {
     return forest.get(0);
   }
 
-  private Tree join(Tree left, Tree right, boolean cross) {
+  private Tree join(Tree left, Tree right, boolean isCrossJoin) {
     long set = left.inputSet() | right.inputSet();
     double leftBytes = graph.bytes(left.inputSet());
     double rightBytes = graph.bytes(right.inputSet());
@@ -131,17 +131,17 @@ final class JoinOrderSearch {
     Tree probe = buildLeft ? right : left;
     double buildBytes = Math.min(leftBytes, rightBytes);
     double network = Math.min(buildBytes * executors, leftBytes + rightBytes);
-    double own =
+    double joinCost =
         graph.rows(build.inputSet()) * BUILD_WEIGHT
             + graph.rows(probe.inputSet())
             + graph.rows(set)
             + network / NETWORK_BYTES_PER_COST_UNIT;
-    double cost = left.cost() + right.cost() + own * crossJoinPenalty(cross, set);
+    double cost = left.cost() + right.cost() + joinCost * crossJoinPenalty(isCrossJoin, set);
     return new Tree(set, cost, probe, build);
   }
 
-  private double crossJoinPenalty(boolean cross, long set) {
-    if (!cross) {
+  private double crossJoinPenalty(boolean isCrossJoin, long set) {
+    if (!isCrossJoin) {
       return 1;
     }
     return graph.rows(set) <= MAX_SMALL_CROSS_ROWS ? SMALL_CROSS_PENALTY : LARGE_CROSS_PENALTY;

@@ -78,16 +78,16 @@ public final class JoinReorder {
    */
   private static int countInputs(RelNode tree, int limit) {
     int count = 0;
-    Deque<RelNode> open = new ArrayDeque<>(List.of(tree));
-    while (!open.isEmpty() && count + open.size() <= limit) {
-      RelNode next = open.pop();
+    Deque<RelNode> pendingNodes = new ArrayDeque<>(List.of(tree));
+    while (!pendingNodes.isEmpty() && count + pendingNodes.size() <= limit) {
+      RelNode next = pendingNodes.pop();
       if (isInnerJoinTree(next)) {
-        next.getInputs().forEach(open::push);
+        next.getInputs().forEach(pendingNodes::push);
       } else {
         count++;
       }
     }
-    return count + open.size();
+    return count + pendingNodes.size();
   }
 
   private static boolean isInnerJoinTree(RelNode rel) {
@@ -114,8 +114,8 @@ public final class JoinReorder {
     }
     if (rel instanceof Project project) {
       FlatJoin flat = flatten(project.getInput());
-      List<RexNode> below = flat.outputs;
-      if (!project.getProjects().stream().allMatch(e -> RelNodes.staysSmall(e, below))) {
+      List<RexNode> inputExpressions = flat.outputs;
+      if (!project.getProjects().stream().allMatch(e -> RelNodes.staysSmall(e, inputExpressions))) {
         return leaf(
             project.copy(
                 project.getTraitSet(), List.of(buildOrderedTree(flat, project.getInput()))));

@@ -53,13 +53,13 @@ final class JoinTree {
 
   RelNode build(List<RexNode> outputs, List<String> names) {
     Subtree built = build(root);
-    List<RexNode> rest = new ArrayList<>();
+    List<RexNode> unplacedConjuncts = new ArrayList<>();
     for (int i = 0; i < conjunctPlaced.length; i++) {
       if (!conjunctPlaced[i]) {
-        rest.add(built.remap(graph.otherConjuncts().get(i)));
+        unplacedConjuncts.add(built.remap(graph.otherConjuncts().get(i)));
       }
     }
-    RelNode filtered = RelNodes.filter(built.rel(), rest);
+    RelNode filtered = RelNodes.filter(built.rel(), unplacedConjuncts);
     return RelNodes.project(filtered, outputs.stream().map(built::remap).toList(), names);
   }
 
@@ -99,24 +99,24 @@ final class JoinTree {
     List<Integer> fields =
         ImmutableBitSet.range(firstField[leaf], firstField[leaf] + rel.getRowType().getFieldCount())
             .toList();
-    Subtree bare = new Subtree(rel, fields);
-    List<RexNode> own = new ArrayList<>();
+    Subtree unfiltered = new Subtree(rel, fields);
+    List<RexNode> leafConjuncts = new ArrayList<>();
     for (List<Integer> members : graph.equivalenceClasses()) {
-      List<Integer> ofLeaf = members.stream().filter(fields::contains).toList();
-      for (int i = 1; i < ofLeaf.size(); i++) {
-        own.add(
+      List<Integer> leafMembers = members.stream().filter(fields::contains).toList();
+      for (int i = 1; i < leafMembers.size(); i++) {
+        leafConjuncts.add(
             makeEquality(
-                RelNodes.field(rel, fields.indexOf(ofLeaf.get(0))),
-                RelNodes.field(rel, fields.indexOf(ofLeaf.get(i)))));
+                RelNodes.field(rel, fields.indexOf(leafMembers.get(0))),
+                RelNodes.field(rel, fields.indexOf(leafMembers.get(i)))));
       }
     }
     for (int i = 0; i < conjunctPlaced.length; i++) {
       if (graph.otherMask(i) == 1L << leaf) {
         conjunctPlaced[i] = true;
-        own.add(bare.remap(graph.otherConjuncts().get(i)));
+        leafConjuncts.add(unfiltered.remap(graph.otherConjuncts().get(i)));
       }
     }
-    return new Subtree(RelNodes.filter(rel, own), fields);
+    return new Subtree(RelNodes.filter(rel, leafConjuncts), fields);
   }
 
   private static int firstMemberIn(List<Integer> members, List<Integer> fields) {

@@ -67,22 +67,22 @@ public final class SemiJoinPushDown {
     }
     int total = left.getRowType().getFieldCount();
     int leftCount = join.getLeft().getRowType().getFieldCount();
-    ImmutableBitSet read = ImmutableBitSet.of();
+    ImmutableBitSet readFields = ImmutableBitSet.of();
     for (RexNode conjunct : condition) {
-      read = read.union(RelOptUtil.InputFinder.bits(conjunct));
+      readFields = readFields.union(RelOptUtil.InputFinder.bits(conjunct));
     }
-    ImmutableBitSet ofLeft = read.intersect(ImmutableBitSet.range(total));
-    if (ofLeft.isEmpty()) {
+    ImmutableBitSet readLeftFields = readFields.intersect(ImmutableBitSet.range(total));
+    if (readLeftFields.isEmpty()) {
       return Optional.empty();
     }
-    if (ImmutableBitSet.range(leftCount).contains(ofLeft)) {
+    if (ImmutableBitSet.range(leftCount).contains(readLeftFields)) {
       List<RexNode> moved = remapCondition(condition, total, leftCount, 0);
       return Optional.of(
           join.copy(
               join.getTraitSet(),
               List.of(pushOrJoin(join.getLeft(), right, moved), join.getRight())));
     }
-    if (ImmutableBitSet.range(leftCount, total).contains(ofLeft)) {
+    if (ImmutableBitSet.range(leftCount, total).contains(readLeftFields)) {
       List<RexNode> moved = remapCondition(condition, total, total - leftCount, leftCount);
       return Optional.of(
           join.copy(
@@ -98,20 +98,23 @@ public final class SemiJoinPushDown {
   }
 
   private static List<RexNode> remapCondition(
-      List<RexNode> condition, int oldLeft, int newLeft, int firstField) {
+      List<RexNode> condition, int oldLeftCount, int newLeftCount, int firstField) {
     return condition.stream()
         .map(
             conjunct ->
                 RelNodes.shift(
                     conjunct,
-                    field -> field < oldLeft ? field - firstField : field - oldLeft + newLeft))
+                    field ->
+                        field < oldLeftCount
+                            ? field - firstField
+                            : field - oldLeftCount + newLeftCount))
         .toList();
   }
 
   private Optional<RelNode> pushThroughProject(
       Project project, RelNode right, List<RexNode> condition) {
-    int oldLeft = project.getRowType().getFieldCount();
-    int newLeft = project.getInput().getRowType().getFieldCount();
+    int oldLeftCount = project.getRowType().getFieldCount();
+    int newLeftCount = project.getInput().getRowType().getFieldCount();
     List<RexNode> replacements = new ArrayList<>();
     for (RexNode expression : project.getProjects()) {
       if (!ExpressionTraits.isMovable(expression)) {
@@ -122,9 +125,9 @@ public final class SemiJoinPushDown {
     for (int i = 0; i < right.getRowType().getFieldCount(); i++) {
       replacements.add(
           new org.apache.calcite.rex.RexInputRef(
-              newLeft + i, right.getRowType().getFieldList().get(i).getType()));
+              newLeftCount + i, right.getRowType().getFieldList().get(i).getType()));
     }
-    if (oldLeft + right.getRowType().getFieldCount() != replacements.size()) {
+    if (oldLeftCount + right.getRowType().getFieldCount() != replacements.size()) {
       return Optional.empty();
     }
     if (!condition.stream().allMatch(c -> RelNodes.staysSmall(c, replacements))) {

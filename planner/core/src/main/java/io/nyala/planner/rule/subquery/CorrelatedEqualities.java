@@ -43,13 +43,14 @@ final class CorrelatedEqualities {
 
   private static RelNode rewriteFilter(Filter filter) {
     List<RexNode> conjuncts = RelOptUtil.conjunctions(filter.getCondition());
-    Map<RexNode, Equality> chosen = new HashMap<>();
+    Map<RexNode, Equality> keptByOuterValue = new HashMap<>();
     Map<RexNode, Integer> counts = new HashMap<>();
     for (RexNode conjunct : conjuncts) {
       Equality equality = asCorrelatedEquality(conjunct);
       if (equality != null) {
         counts.merge(equality.outer(), 1, Integer::sum);
-        chosen.merge(equality.outer(), equality, (a, b) -> a.nullSafe() && !b.nullSafe() ? b : a);
+        keptByOuterValue.merge(
+            equality.outer(), equality, (a, b) -> a.nullSafe() && !b.nullSafe() ? b : a);
       }
     }
     if (counts.values().stream().allMatch(count -> count == 1)) {
@@ -59,17 +60,18 @@ final class CorrelatedEqualities {
     List<RexNode> rewritten = new ArrayList<>();
     for (RexNode conjunct : conjuncts) {
       Equality equality = asCorrelatedEquality(conjunct);
-      Equality kept = equality == null ? null : chosen.get(equality.outer());
-      boolean stays = equality == null || kept == null || equality.equals(kept);
+      Equality keptEquality = equality == null ? null : keptByOuterValue.get(equality.outer());
+      boolean isUnchanged =
+          equality == null || keptEquality == null || equality.equals(keptEquality);
       rewritten.add(
-          stays
+          isUnchanged
               ? conjunct
               : builder.makeCall(
-                  kept.nullSafe()
+                  keptEquality.nullSafe()
                       ? SqlStdOperatorTable.IS_NOT_DISTINCT_FROM
                       : SqlStdOperatorTable.EQUALS,
                   equality.column(),
-                  kept.column()));
+                  keptEquality.column()));
     }
     return RelNodes.filter(filter.getInput(), rewritten, filter.getVariablesSet());
   }

@@ -56,8 +56,8 @@ public final class SubqueryRemoval {
     RelNode prepared =
         CorrelatedEqualities.apply(CorrelatedOperands.apply(withoutNullComparisons(rel)));
     RelNode marked = decorrelateTopDown(applyRules(prepared, markRules()));
-    boolean done = !containsCorrelation(marked) && !containsSubQuery(marked);
-    if (done || containsOver(rel)) {
+    boolean isComplete = !containsCorrelation(marked) && !containsSubQuery(marked);
+    if (isComplete || containsOver(rel)) {
       return withoutSearch(marked);
     }
     RelBuilder builder = FACTORY.create(rel.getCluster(), null);
@@ -71,7 +71,7 @@ public final class SubqueryRemoval {
    */
   private static RelNode withoutNullComparisons(RelNode rel) {
     RexBuilder builder = rel.getCluster().getRexBuilder();
-    RexShuttle unknown =
+    RexShuttle replaceNullComparisons =
         new RexShuttle() {
           @Override
           public RexNode visitCall(RexCall original) {
@@ -84,7 +84,7 @@ public final class SubqueryRemoval {
                 : visited;
           }
         };
-    return BottomUp.rewrite(rel, node -> node.accept(unknown));
+    return BottomUp.rewrite(rel, node -> node.accept(replaceNullComparisons));
   }
 
   /**

@@ -135,8 +135,8 @@ public final class SubqueryToJoin {
   private static Optional<RelNode> matchJoin(
       RelNode input, RexNode conjunct, Set<CorrelationId> variables) {
     boolean negated = conjunct.getKind() == SqlKind.NOT;
-    RexNode bare = negated ? ((RexCall) conjunct).getOperands().get(0) : conjunct;
-    if (!(bare instanceof RexSubQuery subQuery)) {
+    RexNode withoutNot = negated ? ((RexCall) conjunct).getOperands().get(0) : conjunct;
+    if (!(withoutNot instanceof RexSubQuery subQuery)) {
       return Optional.empty();
     }
     boolean exists = subQuery.getKind() == SqlKind.EXISTS;
@@ -232,7 +232,7 @@ public final class SubqueryToJoin {
         correlated.add(conjunct);
       }
     }
-    RelNode rest =
+    RelNode uncorrelatedBody =
         local.isEmpty()
             ? filter.getInput()
             : rewriteFilter(
@@ -240,7 +240,7 @@ public final class SubqueryToJoin {
                     filter.getInput(),
                     RexUtil.composeConjunction(filter.getCluster().getRexBuilder(), local),
                     com.google.common.collect.ImmutableSet.copyOf(filter.getVariablesSet())));
-    return Optional.of(new DecorrelatedBody(rest, correlated, List.of()));
+    return Optional.of(new DecorrelatedBody(uncorrelatedBody, correlated, List.of()));
   }
 
   /**
