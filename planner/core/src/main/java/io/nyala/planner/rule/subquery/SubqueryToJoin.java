@@ -36,7 +36,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *   Filter(EXISTS(Project(Filter(l.a = r.a AND l.b &lt;&gt; r.b AND r.c = 1, R))), L)
  *     → SemiJoin(l.a = r.a AND l.b &lt;&gt; r.b, L, Filter(r.c = 1, R))      NOT EXISTS: AntiJoin
  *   Filter(l.x IN (SELECT r.y …), L)
- *     → SemiJoin(l.x = r.y AND …, L, R)                    a positive IN only: NULL acts as false
+ *     → SemiJoin(l.x = r.y AND …, L, R)                    only positive IN: NULL acts as false
  *   Filter(l.x &lt; (SELECT f(agg(r.y)) FROM R WHERE r.a = l.a), L)
  *     → Filter(l.x &lt; f(v), LeftJoin(l.a = r.a, L, Aggregate(by r.a, v = agg(r.y), R)))
  * </pre>
