@@ -25,8 +25,8 @@ import org.apache.calcite.rel.RelNode;
  * @param output labels and types of {@code root}'s columns, in order
  * @param write the target of the rows; empty for a query
  * @param tables the tables and views read, for EXPLAIN DEPENDENCY and the operation log
- * @param belowViews the stored tables that views read, with all columns that the texts of the views
- *     name
+ * @param belowViews the stored tables that views read, with all columns to which the views'
+ *     definitions refer
  * @param access the granted privileges; they are checked again while the result waits for the
  *     client
  * @param views materialized views that the optimizer may read instead of the tables

@@ -135,7 +135,7 @@ final class ConstraintAnalyzer {
   }
 
   /**
-   * Returns a column's DEFAULT in a form that can stand in VALUES.
+   * Returns a column's DEFAULT as an expression that can be used in VALUES.
    *
    * @throws NyalaException INVALID_CONSTRAINT if the DEFAULT needs more than a single row, for
    *     example a subquery
@@ -152,11 +152,11 @@ final class ConstraintAnalyzer {
   }
 
   /**
-   * Checks that a constraint has no subqueries and calls no functions of users. A constraint is
-   * evaluated with the rights and in the session of the user who inserts. So it must not read
-   * tables on behalf of the user who declared it, and its functions must not mean something else in
-   * another session. The check runs at every INSERT, because other programs write constraints into
-   * the metastore too.
+   * Checks that a constraint has no subqueries and calls no user-defined functions. A constraint is
+   * evaluated with the rights and in the session of the user who inserts. It must therefore not
+   * read tables on behalf of the user who declared it, and its functions must not mean something
+   * else in another session. The check runs at every INSERT, because other programs write
+   * constraints into the metastore too.
    */
   private static void requireSelfContained(RexNode expression, String where, String text) {
     if (RexUtil.SubQueryFinder.find(expression) != null) {

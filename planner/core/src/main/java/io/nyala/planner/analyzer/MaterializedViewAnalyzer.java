@@ -40,12 +40,15 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Analyses the rows of a materialized view when it is created and when it is rebuilt. The rows are
- * stored for other users. So no row filter and no mask may apply to the user who builds the view on
- * anything that it reads.
+ * Analyses the query of a materialized view when the view is created and when it is rebuilt. Other
+ * users will read the stored rows. The user who builds the view must therefore have no row filter
+ * or mask on anything that the query reads.
  */
 final class MaterializedViewAnalyzer {
-  /** Hive's table parameters, each a JSON array of column names. */
+  /**
+   * The table parameters in which Hive records DISTRIBUTED ON and, below, SORTED ON. Each holds a
+   * JSON array of column names.
+   */
   private static final String DISTRIBUTE_COLUMNS = "materializedview.distribute.columns";
 
   private static final String SORT_COLUMNS = "materializedview.sort.columns";
@@ -148,7 +151,7 @@ final class MaterializedViewAnalyzer {
     }
   }
 
-  /** Arranges the rows as DISTRIBUTED ON and SORTED ON demand. */
+  /** Distributes and sorts the rows as DISTRIBUTED ON and SORTED ON specify. */
   private static RelNode distributeAndSort(
       CreateMaterializedView create, RelNode rows, List<Column> columns) {
     if (create.distributeColumns().isEmpty() && create.sortColumns().isEmpty()) {
@@ -186,7 +189,7 @@ final class MaterializedViewAnalyzer {
     return query.rel();
   }
 
-  /** Analyses a rebuild: the returned rows replace those that the view holds. */
+  /** Analyses a rebuild: the rows of the returned query replace the view's stored rows. */
   Analysis rebuild(TableSnapshot view) {
     TableName name = view.name();
     environment
@@ -218,7 +221,7 @@ final class MaterializedViewAnalyzer {
           ErrorCode.SEMANTIC_ERROR,
           "The definition of the view " + view.name() + " is not a query");
     }
-    // names are resolved as at the creation of the view: they never refer to temporary tables
+    // Recording mode resolves names as CREATE VIEW does, so they never refer to temporary tables.
     return environment
         .recording(new TextReplacements(TextReplacements.Purpose.VIEW))
         .analyze(query.query(), null);
@@ -239,7 +242,10 @@ final class MaterializedViewAnalyzer {
             + ". Drop the view and create it again");
   }
 
-  /** Arranges the rows as at the creation of the view, which the table's parameters record. */
+  /**
+   * Distributes and sorts the rows by the columns that CREATE MATERIALIZED VIEW recorded in the
+   * table's parameters.
+   */
   private static RelNode distributeAndSort(TableSnapshot view, RelNode rows) {
     List<Integer> keys = positions(view, DISTRIBUTE_COLUMNS);
     List<Integer> order = positions(view, SORT_COLUMNS);

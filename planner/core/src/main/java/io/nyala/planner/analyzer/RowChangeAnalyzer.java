@@ -61,10 +61,13 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *
  * <p>The user needs UPDATE on the table, and no row filter or mask of it may apply to the user. As
  * in Hive, a statement that updates rows needs SELECT on all columns, because it writes them again.
- * Other statements need SELECT on the partition columns and on the columns that they name.
+ * Other statements need SELECT on the partition columns and on the columns to which they refer.
  */
 final class RowChangeAnalyzer {
-  /** A {@code bucketid} below this value is a plain bucket number, as before Hive 3. */
+  /**
+   * A {@code bucketid} below this value is a plain bucket number, as before Hive 3. Higher values
+   * contain the bucket number as a bit field.
+   */
   private static final int FIRST_PACKED_BUCKET = 1 << 29;
 
   private final AnalysisContext environment;
@@ -170,8 +173,8 @@ final class RowChangeAnalyzer {
 
   /**
    * Returns the joined rows of a MERGE with their operation as the last column. Matched rows that
-   * no clause changes stay, so that the writer notices every row with several matches, as Hive
-   * does.
+   * no clause changes are kept, so that the writer can report every target row that matches several
+   * source rows, as Hive does.
    */
   private RelNode merged() {
     Scope scope = new Scope(from, fields, null);
@@ -292,8 +295,9 @@ final class RowChangeAnalyzer {
   }
 
   /**
-   * Returns the origins of the new values. The expressions of the rows themselves would not do:
-   * they depend on the operation, and so on all columns of the target.
+   * Returns the lineage of the values that the statement assigns. The lineage of the output row is
+   * not used, because its expressions depend on the operation and therefore on all columns of the
+   * target.
    */
   private static List<Set<Origin>> lineage(Scope scope, List<List<RexNode>> given) {
     List<RexNode> all = given.stream().flatMap(List::stream).toList();
@@ -307,10 +311,13 @@ final class RowChangeAnalyzer {
     return lineage;
   }
 
-  /** Returns a CASE of conditions and values in turns, and a last value. All have the same type. */
+  /**
+   * Builds a CASE expression. The operands alternate between a condition and its value, and end
+   * with the ELSE value. All values have the same type.
+   */
   private RexNode choice(List<RexNode> operands) {
     RexNode otherwise = operands.get(operands.size() - 1);
-    // the type of a constant says that it is never NULL, but other branches can be
+    // Uses a nullable type, because other branches can be NULL even if ELSE is a constant.
     RelDataType type = calls.literal(null, CallBuilder.type(otherwise)).getType();
     return operands.size() == 1
         ? otherwise

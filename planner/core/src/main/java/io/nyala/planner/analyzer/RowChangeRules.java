@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
 final class RowChangeRules {
   private RowChangeRules() {}
 
-  /** Checks that the rows of a table have keys and can be written. */
+  /**
+   * Checks that a table is a full ACID table, whose rows have a ROW__ID, and that all its columns
+   * can be written.
+   */
   static void requireUpdatable(TableSnapshot table, RowChange change) {
     if (table.isView() || table.isMaterializedView()) {
       throw SemanticErrors.general(
@@ -76,7 +79,7 @@ final class RowChangeRules {
   }
 
   /**
-   * Returns the values of a SET clause by column. As in Hive, the last value of a column counts.
+   * Returns the values of a SET clause by column. As in Hive, the last assignment to a column wins.
    */
   static Map<String, SqlExpression> assignedValues(TableSnapshot table, Matched clause) {
     Set<String> stored = names(table.columns());

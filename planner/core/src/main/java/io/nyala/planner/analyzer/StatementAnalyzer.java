@@ -126,12 +126,12 @@ public final class StatementAnalyzer {
   }
 
   /**
-   * Adds the materialized views that the query may read instead of tables. The rows of a query that
-   * writes are kept, so such a query uses only views that are as current as their tables.
+   * Adds the materialized views that the query may read instead of tables. A statement that writes
+   * stores its rows permanently, so it uses only views that are fully up to date.
    */
   private Analysis withViews(Analysis analysis, PlannerContext context) {
     if (analysis.write().orElse(null) instanceof Analysis.ChangeRows) {
-      return analysis; // the rows of a view are not those of the target
+      return analysis; // UPDATE, DELETE and MERGE must read the target table itself
     }
     return analysis.withViews(
         new ViewCandidates(parser, functions, context)
@@ -192,7 +192,8 @@ public final class StatementAnalyzer {
       pass.analyze(createEnvironment(context, first));
     } catch (NyalaException e) {
       if (e.code().kind() == ErrorKind.USER) {
-        // the error may name columns whose existence the user may not know
+        // Checks privileges first, because the error could mention columns that are hidden from the
+        // user.
         first.requireReferenced();
       }
       throw e;

@@ -9,9 +9,9 @@ import java.util.List;
  *
  * @param columns names, types and comments of the view
  * @param originalText the query as written
- * @param expandedText the query with the database of every table and with the columns that each
- *     {@code *} stands for, so that its meaning depends neither on the current database nor on
- *     columns that are added later
+ * @param expandedText the query with the database of every table and with each {@code *} expanded
+ *     to its columns, so that its meaning depends neither on the current database nor on columns
+ *     that are added later
  */
 public record ViewAnalysis(
     TableName name, List<Column> columns, String originalText, String expandedText) {

@@ -39,8 +39,8 @@ import org.apache.calcite.rex.RexSubQuery;
 
 /**
  * Finds the materialized views that a query may read instead of its tables. The rows of a view were
- * computed for another user. So the user must be allowed to read the view and everything that its
- * query reads, and no row filter or mask may apply to any of these tables.
+ * computed for another user. The current user must therefore be allowed to read the view and
+ * everything that its query reads, and no row filter or mask may apply to any of these tables.
  */
 final class ViewCandidates {
   /** Limit on the number of views that are considered, to bound the planning time. */
@@ -125,7 +125,7 @@ final class ViewCandidates {
               new ViewCandidate(
                   view, found.scan(), found.query(), found.lossyFields(), access.get()));
     } catch (NyalaException e) {
-      return Optional.empty(); // the view's tables have changed, or the user may not know them
+      return Optional.empty(); // the view's tables have changed, or are hidden from the user
     }
   }
 

@@ -33,7 +33,7 @@ public sealed interface AccessStatement extends Statement {
     record OnDatabase(Identifier database) implements Target {}
 
     /**
-     * @param columns empty for all columns; only SHOW GRANT names some
+     * @param columns empty for all columns; only SHOW GRANT can list columns here
      */
     record OnTable(QualifiedName table, List<Identifier> columns) implements Target {
       public OnTable {

@@ -21,7 +21,7 @@ public sealed interface AlterStatement extends Statement {
    * ALTER TABLE name [PARTITION (…)] change, and the forms of ALTER VIEW that also exist for
    * tables.
    *
-   * @param view whether the text says ALTER VIEW
+   * @param view whether the statement is ALTER VIEW
    * @param partition the partition to change; empty to change the table itself
    */
   record AlterTable(
@@ -97,8 +97,8 @@ public sealed interface AlterStatement extends Statement {
       implements TableChange {}
 
   /**
-   * UPDATE COLUMNS: takes over the columns of the table's own schema, such as that of an Avro
-   * table.
+   * UPDATE COLUMNS: replaces the columns in the metastore by those of the schema that the table's
+   * format defines, such as an Avro schema.
    */
   record UpdateColumns(boolean cascade) implements TableChange {}
 
@@ -161,8 +161,8 @@ public sealed interface AlterStatement extends Statement {
   record NotSorted() implements TableChange {}
 
   /**
-   * SKEWED BY (columns) ON (values). The values have one list for each skewed combination of column
-   * values.
+   * SKEWED BY (columns) ON (values). {@code values} has one list for each skewed combination of
+   * column values.
    */
   record SetSkew(List<Identifier> columns, List<List<String>> values, boolean asDirectories)
       implements TableChange {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A task that is started from such a thread runs directly on it.
  *
  * <p>Threads are reused, because creating one costs more than planning a small query. The memory of
- * a stack is allocated only when the stack grows, but is then kept until the thread ends. So a
- * thread ends after some time without work, after many tasks, or after a stack overflow.
+ * a stack is allocated only when the stack grows, but is then kept until the thread ends. A thread
+ * therefore ends after some time without work, after many tasks, or after a stack overflow.
  */
 public final class DeepStackExecutor {
   private static final long STACK_BYTES = 256L << 20;

@@ -270,10 +270,11 @@ public sealed interface DefinitionStatement extends Statement {
   /**
    * ANALYZE TABLE … COMPUTE STATISTICS [FOR COLUMNS].
    *
-   * @param partition a key without a value stands for all its values; empty for the whole table
+   * @param partition the partition keys; a key without a value selects all its values; empty for
+   *     the whole table
    * @param forColumns whether to compute column statistics
-   * @param columns the columns to analyse; if {@code forColumns} is true, an empty list stands for
-   *     all columns
+   * @param columns the columns to analyse; if {@code forColumns} is true, an empty list means all
+   *     columns
    * @param noScan whether to determine only the sizes of files, without reading rows
    */
   record AnalyzeTable(
@@ -318,7 +319,7 @@ public sealed interface DefinitionStatement extends Statement {
 
   /**
    * REFRESH [TABLE] name: drops cached information about the table. It is needed after files were
-   * added without the metastore.
+   * added directly, without a change in the metastore.
    */
   record RefreshTable(QualifiedName table) implements DefinitionStatement {}
 }

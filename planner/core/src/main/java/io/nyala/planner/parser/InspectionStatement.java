@@ -108,7 +108,7 @@ public sealed interface InspectionStatement extends Statement {
   /**
    * SHOW COMPACTIONS.
    *
-   * @param order sort keys, which name columns of the result
+   * @param order sort keys, which refer to columns of the result
    * @param limit largest number of rows; -1 for all
    */
   record ShowCompactions(
@@ -146,7 +146,7 @@ public sealed interface InspectionStatement extends Statement {
   /**
    * DESCRIBE of a table, view, partition or column.
    *
-   * @param table the table. {@code DESCRIBE a.b} is ambiguous: it can name a table in a database or
+   * @param table the table. {@code DESCRIBE a.b} is ambiguous: it can mean a table in a database or
    *     a column of a table. Like Hive, the parser first reads it as a table in a database
    */
   record DescribeTable(

@@ -14,7 +14,8 @@ import java.util.Set;
  * catalog.
  *
  * @param tables the tables with their databases
- * @param columns all names in lower case that could be column names; some of them are other names
+ * @param columns all names in lower case that could be column names; the set can also contain
+ *     aliases and other identifiers
  */
 public record NamesInText(Set<TableName> tables, Set<String> columns) {
   /**

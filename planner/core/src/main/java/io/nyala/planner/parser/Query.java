@@ -32,10 +32,10 @@ public record Query(
   }
 
   /**
-   * DISTRIBUTE BY and SORT BY. CLUSTER BY stands for both with the same keys.
+   * DISTRIBUTE BY and SORT BY. CLUSTER BY is shorthand for both with the same keys.
    *
-   * @param distributeBy rows with equal values in all these keys go to the same task; empty if any
-   *     task will do
+   * @param distributeBy rows with equal values in all these keys go to the same task; empty if the
+   *     rows can go to any task
    * @param sortBy the order of the rows within each task
    */
   public record Arrangement(List<SqlExpression> distributeBy, List<SortItem> sortBy) {
@@ -159,9 +159,12 @@ public record Query(
     record AllColumns(Location location, Optional<QualifiedName> qualifier) implements SelectItem {}
   }
 
-  /** What a reference reads of an Iceberg table instead of its current rows. */
+  /**
+   * Selects an earlier version or a metadata table of an Iceberg table, instead of its current
+   * rows.
+   */
   public record VersionChoice(Kind kind, SqlExpression value) {
-    /** What the value means. */
+    /** The clause that the value belongs to. */
     public enum Kind {
       /** {@code FOR SYSTEM_TIME AS OF value}. */
       TIME,

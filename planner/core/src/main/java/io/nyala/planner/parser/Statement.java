@@ -5,9 +5,9 @@ import java.util.Optional;
 
 /**
  * A parsed statement. Queries and INSERTs are analysed and planned. {@link DefinitionStatement}s
- * and {@link InspectionStatement}s each have a task of their own in the server. {@link
- * MaterializedViewStatement}s have a task and are also planned. {@link SessionStatement}s change or
- * show the session.
+ * and {@link InspectionStatement}s are executed directly by handlers in the server. {@link
+ * MaterializedViewStatement}s have handlers too, and their queries are also planned. {@link
+ * SessionStatement}s change or show the session.
  */
 public sealed interface Statement
     permits Statement.QueryStatement,
@@ -156,7 +156,10 @@ public sealed interface Statement
     DEPENDENCY,
     /** The locks that the statement would take: {@code EXPLAIN LOCKS}. */
     LOCKS,
-    /** The operators under Hive's heading for this option: {@code EXPLAIN VECTORIZATION}. */
+    /**
+     * The operators, preceded by the heading that Hive prints for this option: {@code EXPLAIN
+     * VECTORIZATION}.
+     */
     VECTORIZATION
   }
 

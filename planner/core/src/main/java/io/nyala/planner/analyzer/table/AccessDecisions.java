@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Creates the access decisions for protected scans and for writes. The decisions are not signed
- * yet.
+ * Creates the access decisions for table scans and for writes. A decision states what one query may
+ * access, and executors verify it. The decisions are not signed yet.
  */
 public final class AccessDecisions {
-  /** The time during which a query may start new tasks on its access decisions. */
+  /** The time during which a query may start new tasks with its access decisions. */
   private static final Duration LIFETIME = Duration.ofHours(12);
 
   private AccessDecisions() {}

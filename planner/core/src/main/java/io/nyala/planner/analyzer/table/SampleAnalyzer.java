@@ -38,7 +38,7 @@ import org.apache.calcite.rex.RexNode;
  *     → as PERCENT, where p is the share of 10 MB in the size of t's files
  * </pre>
  *
- * Hive takes n rows from each split. Here the whole table counts as one split, so that the number
+ * Hive takes n rows from each split. Nyala treats the whole table as one split, so that the number
  * of rows does not depend on the layout of the files.
  */
 final class SampleAnalyzer {

@@ -146,7 +146,7 @@ public final class SecureScanBuilder {
 
   /**
    * Returns the column that a scan produces if only the number of rows matters, as for COUNT(*): a
-   * partition column, which takes no reading, else the narrowest column.
+   * partition column, whose value is not read from files, else the narrowest column.
    */
   private static Column cheapestColumn(TableSnapshot table) {
     List<Column> partitionColumns =

@@ -38,7 +38,7 @@ import java.util.Set;
 
 /**
  * Resolves a table name to the rows that the user may see. Access to the name is checked before the
- * catalog is asked.
+ * catalog lookup.
  */
 public final class TableExpander {
   private final AnalysisContext environment;
@@ -152,7 +152,7 @@ public final class TableExpander {
   }
 
   /**
-   * Returns the pinned snapshot of a table.
+   * Returns the snapshot of a table, which stays the same throughout the statement.
    *
    * @throws NyalaException ACCESS_DENIED, TABLE_NOT_FOUND, NOT_SUPPORTED
    */

@@ -31,9 +31,10 @@ import org.apache.calcite.rex.RexUtil;
 
 /**
  * Analyses FOR SYSTEM_TIME AS OF, FOR SYSTEM_VERSION AS OF and the names of metadata tables. The
- * policies of today apply to the rows of an old version. If a column of that version has since been
- * renamed or dropped, policies cannot name it, and only users who may read the whole table get the
- * version. Metadata tables are for these users too, because they count all rows.
+ * current policies apply to the rows of an old version. If a column of that version has since been
+ * renamed or dropped, policies cannot refer to the column, so only users who may read the whole
+ * table may read the version. Metadata tables have the same restriction, because their statistics
+ * cover all rows.
  */
 final class TimeTravelAnalyzer {
   private final AnalysisContext environment;
@@ -43,7 +44,7 @@ final class TimeTravelAnalyzer {
   }
 
   /**
-   * Returns the table in the version that a reference names.
+   * Returns the table in the version that a table reference requests.
    *
    * @throws NyalaException ACCESS_DENIED, NOT_SUPPORTED, SEMANTIC_ERROR
    */
@@ -62,9 +63,11 @@ final class TimeTravelAnalyzer {
     if (metadata && environment.recordsText()) {
       throw SemanticErrors.notSupported(reference.location(), "a metadata table in a view");
     }
-    // the first call decides for which columns the statement has masks, so it must see today's
+    // Loads the policy with the table's current columns. The result is cached for the statement, so
+    // the first call determines which columns can have masks.
     TablePolicy unused = environment.accesses().policy(current);
-    // a plan that is used again would not come here, so its version and rights could be outdated
+    // Prevents reuse of the plan, because a cached plan would skip the lookup of the version and
+    // the checks below.
     environment.accesses().noteTime();
     TableVersion version =
         switch (choice.kind()) {
@@ -102,10 +105,10 @@ final class TimeTravelAnalyzer {
     }
   }
 
-  /** Evaluates a time. Without a time zone it counts in that of the session. */
+  /** Evaluates a time. A value without a time zone is interpreted in the session's time zone. */
   private TableVersion time(SqlExpression value) {
     if (environment.recordsText()) {
-      // its rows would depend on the reader's clock and time zone
+      // the view's rows would depend on the reader's clock and time zone
       throw SemanticErrors.notSupported(
           value.location(), "FOR SYSTEM_TIME AS OF in a view. Use FOR SYSTEM_VERSION AS OF");
     }

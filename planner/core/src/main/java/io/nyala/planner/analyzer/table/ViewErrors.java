@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the errors that a user sees if the text of a view cannot be analysed or its rows cannot
- * be computed. Users who may select from all tables in the text and see the columns that it names
- * get Hive's message, with the text. Other users get only the name of the view, because the error
- * may reveal names, types and constants that they may not know.
+ * be computed. Users who may select from all tables in the text and may see the columns that it
+ * refers to get Hive's message, which includes the view's text. Other users get only the name of
+ * the view, because the error may reveal names, types and constants that they may not know.
  */
 public final class ViewErrors {
   private static final Logger log = LoggerFactory.getLogger(ViewErrors.class);
@@ -104,8 +104,8 @@ public final class ViewErrors {
    *
    * <ul>
    *   <li>An error in the statement's own text stays unchanged.
-   *   <li>An error in a view names the outermost view. It contains the original message only if the
-   *       user may read everything below the view.
+   *   <li>An error in a view identifies the outermost view. It contains the original message only
+   *       if the user may read everything below the view.
    *   <li>An error in a policy denies access to the table, like a policy whose text cannot be
    *       analysed.
    * </ul>
@@ -133,8 +133,8 @@ public final class ViewErrors {
   }
 
   /**
-   * Returns true if the user may read all stored values that an error below the view can contain.
-   * This includes values below other views in its text, and excludes tables with a row filter or a
+   * Returns whether the user may read all stored values that an error inside the view could
+   * contain. Nested views are checked too. The result is false if any table has a row filter or a
    * mask for the user.
    */
   private boolean mayReadAllBelow(TableName view) {
@@ -145,7 +145,7 @@ public final class ViewErrors {
           .filter(found -> mayReadAllBelow(found, new HashSet<>()))
           .isPresent();
     } catch (NyalaException e) {
-      return false; // the original error matters more than the one of this check
+      return false; // a failure of this check must not replace the original error
     }
   }
 
@@ -199,7 +199,7 @@ public final class ViewErrors {
                           && namedColumns(table, names.get()).stream()
                               .allMatch(column -> policies.isVisible(access, column)));
     } catch (NyalaException e) {
-      return false; // a text that does not parse could name anything
+      return false; // a text that does not parse could refer to anything
     }
   }
 
@@ -209,7 +209,7 @@ public final class ViewErrors {
         : Optional.empty();
   }
 
-  /** Returns the columns of a table that the text may name. */
+  /** Returns the columns of a table whose names occur in the text. */
   private List<ColumnObject> namedColumns(TableName name, NamesInText names) {
     return context.catalog().table(name).stream()
         .flatMap(table -> table.allColumns().stream())

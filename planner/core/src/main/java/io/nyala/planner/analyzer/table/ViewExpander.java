@@ -33,8 +33,8 @@ import org.apache.calcite.rex.RexNode;
 /**
  * Expands a view to its query. The query is analysed in the view's own database, and the user needs
  * no privileges on the tables that it reads. The user's row filters and masks on these tables
- * apply; those on the view itself are applied on top. If a tag on a column below denies access, it
- * also denies access through the view.
+ * apply; those on the view itself are applied on top. If a tag-based policy denies access to an
+ * underlying column, it also denies access through the view.
  */
 final class ViewExpander {
   private static final int MAX_DEPTH = 32;
@@ -69,7 +69,7 @@ final class ViewExpander {
       List<Set<Origin>> lineage = ColumnLineage.of(query.rel());
       for (int i = 0; i < columns.size(); i++) {
         Set<Origin> origins = new LinkedHashSet<>(lineage.get(i));
-        // views in between are not in the tree, but their columns can have tags of their own
+        // nested views are not in the tree, but their columns can have tags of their own
         query.fields().get(i).uses().stream()
             .filter(below -> below.table().isView())
             .forEach(below -> origins.add(new Origin(below.table().table(), below.column())));
@@ -115,8 +115,8 @@ final class ViewExpander {
 
   /**
    * Applies the user's policy to the rows of a view. A view with a row filter or a mask is
-   * protected like a table: its query is optimised separately, and only leakproof conditions over
-   * unmasked columns are pushed into it.
+   * protected like a table: its query is optimised separately, and only conditions over unmasked
+   * columns that cannot reveal hidden rows are pushed into it.
    */
   private RelNode applyViewPolicy(
       TableSnapshot view, String key, RelNode rows, List<Field> fields) {

@@ -33,7 +33,7 @@ final class AccessReader {
     this.tree = tree;
   }
 
-  /** Returns null for a statement of another kind. */
+  /** Reads a statement about roles or privileges. Returns null for any other statement. */
   @Nullable AccessStatement read(ASTNode node) {
     return switch (node.getType()) {
       case HiveParser.TOK_CREATEROLE -> new CreateRole(tree.identifier(node.child(0)));

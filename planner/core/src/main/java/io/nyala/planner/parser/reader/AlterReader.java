@@ -133,7 +133,8 @@ final class AlterReader {
       switch (clause.getType()) {
         case HiveParser.TOK_BLOCKING -> blocking = true;
         case HiveParser.TOK_COMPACT_POOL -> pool = Optional.of(text.string(clause.child(0)));
-        // Hive's cleaner deletes the directory that the property 'location' of a request names
+        // Refused because a request could set the property 'location', and Hive's compaction
+        // cleaner would delete that directory.
         case HiveParser.TOK_TABLEPROPERTIES ->
             throw text.notSupported(
                 clause, "COMPACT … WITH OVERWRITE TBLPROPERTIES. Set the table's properties");

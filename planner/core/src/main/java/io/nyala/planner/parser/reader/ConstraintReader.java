@@ -42,7 +42,7 @@ final class ConstraintReader {
     };
   }
 
-  /** Reads a constraint of a table, which names its columns. */
+  /** Reads a table-level constraint, which lists its own columns. */
   TableConstraint ofTable(ASTNode node) {
     return read(node, List.of());
   }

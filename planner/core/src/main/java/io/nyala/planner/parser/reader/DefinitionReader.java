@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * Reads statements that change databases, views and partitions. {@link TableDefinitionReader} reads
- * those for tables.
+ * CREATE TABLE.
  */
 final class DefinitionReader {
   private final TreeReader tree;

@@ -275,8 +275,9 @@ final class ExpressionReader {
   }
 
   /**
-   * Returns whether a node has the children of the special form after which it is named. A user can
-   * write the name of a special form in back quotes and call it like an ordinary function.
+   * Returns whether a node has the children that its special form (such as CASE, BETWEEN or IN)
+   * requires. A user can write the name of a special form in back quotes and call it like an
+   * ordinary function.
    */
   private static boolean isSpecialForm(String name, ASTNode node) {
     int arguments = node.getChildCount() - 1;
@@ -357,8 +358,8 @@ final class ExpressionReader {
   }
 
   /**
-   * Returns a location that begins at the name, without the parentheses before it. Parentheses
-   * belong to a node that they enclose.
+   * Returns a location that begins at the name, without any opening parentheses before the name.
+   * The grammar includes enclosing parentheses in the location of a node.
    */
   private Location locationFromName(ASTNode name, Location whole) {
     Location first = tree.location(name);

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The lists of positions in GROUP BY that GROUPING SETS, ROLLUP and CUBE stand for.
+ * The grouping sets of GROUPING SETS, ROLLUP or CUBE. Each set is a list of positions in GROUP BY.
  *
  * @param keys the expressions of GROUP BY
- * @param repeated the same expressions once more, as the text of the grouping sets writes them
+ * @param repeated every occurrence of a key inside the GROUPING SETS clause
  */
 record GroupingSets(
     List<SqlExpression> keys, List<List<Integer>> sets, List<SqlExpression> repeated) {

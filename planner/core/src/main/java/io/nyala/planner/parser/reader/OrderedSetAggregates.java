@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * Rewrites {@code f(…) WITHIN GROUP (ORDER BY x)} with aggregate functions that need no order.
  * Percentiles take the ordered value as an argument. For a descending order, the negated values are
- * used. The rank of a value among the rows is a count.
+ * used. The rank functions become a COUNT of the rows that sort before the argument.
  */
 final class OrderedSetAggregates {
   private final Location location;

@@ -124,7 +124,8 @@ public final class StatementParser {
             "Not supported: names in double quotes in the definition of a view, because sessions"
                 + " with other settings read them as strings. Write the names in backquotes");
       }
-      // The text of a view must mean the same under the settings of every session that reads it.
+      // A view's definition is parsed with the default NULL order, because it must mean the same in
+      // every session that reads it.
       return settings.nullsLast() || !storesQueryText(statement)
           ? statement
           : parseWithHiveGrammar(text, settings.withNullsLast());

@@ -8,7 +8,7 @@ package io.nyala.planner.parser.reader;
  *   <li>The escape sequences are {@code \n \r \t \b \0 \Z}, {@code \'}, {@code \"}, {@code \\}, a
  *       back slash with three octal digits, and {@code \}{@code u} with four hexadecimal digits.
  *   <li>{@code \%} and {@code \_} keep their back slash, because LIKE interprets it.
- *   <li>Any other escaped character stands for itself.
+ *   <li>Any other escaped character is kept without its back slash.
  * </ul>
  */
 final class StringEscapes {

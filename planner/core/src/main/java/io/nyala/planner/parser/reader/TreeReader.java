@@ -46,13 +46,14 @@ final class TreeReader {
         start.getLine(),
         start.getCharPositionInLine(),
         start.getStartIndex(),
-        Math.min(text.length(), stop.getStopIndex() + 1)); // the end of the text counts as a token
+        // The end-of-input token extends past the text.
+        Math.min(text.length(), stop.getStopIndex() + 1));
   }
 
   /**
-   * Returns where a node begins that has no token of its own because the grammar has inserted it:
-   * at the first token below it. UNION nests such nodes as deeply as it has branches. So the result
-   * is cached for all nodes on the way.
+   * Returns the start of a synthetic node, which the grammar has inserted and which has no token.
+   * The start is that of the first token below the node. A UNION nests one synthetic node per
+   * branch, so the result is cached for all visited nodes.
    */
   private Location syntheticNodeStart(ASTNode node) {
     List<ASTNode> passed = new ArrayList<>();
