@@ -50,7 +50,7 @@ final class ConstraintAnalyzer {
     for (TableConstraint constraint : constraints) {
       String text = constraint.expression().orElse("");
       if (text.length() > MAX_EXPRESSION_LENGTH) {
-        throw invalid(
+        throw invalidConstraintError(
             "Constraint expression "
                 + text
                 + " is longer than "
@@ -70,7 +70,7 @@ final class ConstraintAnalyzer {
   private void validateDefault(String text, Column column) {
     DataType type = CallBuilder.type(analyzeDefault(text, oneRow()));
     if (!type.equals(column.type())) {
-      throw invalid(
+      throw invalidConstraintError(
           "Invalid type: "
               + (type.kind() == TypeKind.VOID ? "void" : type.hiveName())
               + " for default value: "
@@ -81,23 +81,25 @@ final class ConstraintAnalyzer {
   }
 
   private void validateCheck(String text, List<Column> columns) {
-    String broken = "Invalid CHECK constraint expression: " + text + ". Invalid Constraint syntax ";
+    String errorPrefix =
+        "Invalid CHECK constraint expression: " + text + ". Invalid Constraint syntax ";
     List<RexNode> nulls = new ArrayList<>();
     columns.forEach(column -> nulls.add(environment.rexBuilder().literal(null, column.type())));
     RelNode row = Projection.of(oneRow(), nulls);
     RexNode condition;
     try {
-      condition = analyzer(row, columns).analyze(environment.parser().parseExpression(text));
+      condition = createAnalyzer(row, columns).analyze(environment.parser().parseExpression(text));
     } catch (NyalaException e) {
-      NyalaException error = invalid(broken + "Invalid type for CHECK constraint: " + text);
+      NyalaException error =
+          invalidConstraintError(errorPrefix + "Invalid type for CHECK constraint: " + text);
       error.addSuppressed(e);
       throw error;
     }
     requireSelfContained(condition, "Check Constraints", text);
     DataType type = CallBuilder.type(condition);
     if (type.kind() != TypeKind.BOOLEAN) {
-      throw invalid(
-          broken
+      throw invalidConstraintError(
+          errorPrefix
               + "Only boolean type is supported for CHECK constraint: "
               + text
               + ". Found: "
@@ -109,7 +111,7 @@ final class ConstraintAnalyzer {
     return LogicalValues.createOneRow(environment.cluster());
   }
 
-  private ExpressionAnalyzer analyzer(RelNode rows, List<Column> columns) {
+  private ExpressionAnalyzer createAnalyzer(RelNode rows, List<Column> columns) {
     List<Field> fields = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
@@ -118,9 +120,9 @@ final class ConstraintAnalyzer {
     return new ExpressionAnalyzer(environment, new Scope(rows, fields, null));
   }
 
-  private static NyalaException invalid(String what) {
+  private static NyalaException invalidConstraintError(String problem) {
     return SemanticErrors.general(
-        ErrorCode.INVALID_CONSTRAINT, "Invalid Constraint syntax " + what);
+        ErrorCode.INVALID_CONSTRAINT, "Invalid Constraint syntax " + problem);
   }
 
   /**
@@ -146,7 +148,8 @@ final class ConstraintAnalyzer {
   }
 
   private RexNode analyzeDefault(String text, RelNode rows) {
-    RexNode value = analyzer(rows, List.of()).analyze(environment.parser().parseExpression(text));
+    RexNode value =
+        createAnalyzer(rows, List.of()).analyze(environment.parser().parseExpression(text));
     requireSelfContained(value, "Default Constraints", text);
     return value;
   }
@@ -158,12 +161,14 @@ final class ConstraintAnalyzer {
    * else in another session. The check runs at every INSERT, because other programs write
    * constraints into the metastore too.
    */
-  private static void requireSelfContained(RexNode expression, String where, String text) {
+  private static void requireSelfContained(RexNode expression, String constraintKind, String text) {
     if (RexUtil.SubQueryFinder.find(expression) != null) {
-      throw invalid("expression: " + text + ". Subqueries are not allowed in " + where);
+      throw invalidConstraintError(
+          "expression: " + text + ". Subqueries are not allowed in " + constraintKind);
     }
     if (UserSqlFunction.isCalledIn(expression)) {
-      throw invalid("expression: " + text + ". User-defined functions are not allowed in " + where);
+      throw invalidConstraintError(
+          "expression: " + text + ". User-defined functions are not allowed in " + constraintKind);
     }
   }
 
@@ -187,19 +192,19 @@ final class ConstraintAnalyzer {
    * Like {@link #enforce(RelNode, List, InsertRules)}, for rows that have further columns.
    *
    * @param columns the first columns of {@code rows}
-   * @param carrier position of the column whose expression contains the check
+   * @param carrierColumn position of the column whose expression contains the check
    * @param exemptions conditions of the rows to which the constraints do not apply
    */
   RelNode enforce(
       RelNode rows,
       List<Column> columns,
       InsertRules rules,
-      int carrier,
+      int carrierColumn,
       List<RexNode> exemptions) {
     if (rules.notNull().isEmpty() && rules.checks().isEmpty()) {
       return rows;
     }
-    ExpressionAnalyzer analyzer = analyzer(rows, columns);
+    ExpressionAnalyzer analyzer = createAnalyzer(rows, columns);
     List<RexNode> row =
         new ArrayList<>(environment.rexBuilder().identityProjects(rows.getRowType()));
     List<RexNode> conditions = new ArrayList<>();
@@ -220,13 +225,13 @@ final class ConstraintAnalyzer {
     RexNode enforced =
         calls.call(
             "enforce_constraint", List.of(calls.logical(false, alternatives)), Location.NONE);
-    DataType type = CallBuilder.type(row.get(carrier));
+    DataType type = CallBuilder.type(row.get(carrierColumn));
     RexNode checked =
         calls.call(
             "if",
-            List.of(enforced, row.get(carrier), environment.rexBuilder().literal(null, type)),
+            List.of(enforced, row.get(carrierColumn), environment.rexBuilder().literal(null, type)),
             Location.NONE);
-    row.set(carrier, calls.convert(checked, type));
+    row.set(carrierColumn, calls.convert(checked, type));
     return Projection.of(rows, row);
   }
 }

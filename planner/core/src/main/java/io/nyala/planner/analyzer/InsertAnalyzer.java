@@ -61,35 +61,40 @@ final class InsertAnalyzer {
         .addRequirement(AccessAction.UPDATE, new TableObject(name.database(), name.table()));
     TableSnapshot table = resolveTarget(insert);
     Map<String, PartitionKey> keys = partitionKeys(insert, table);
-    List<Literal> fixed = staticValues(insert, table, keys);
-    List<Column> dynamic =
-        table.partitionColumns().subList(fixed.size(), table.partitionColumns().size());
-    requireDynamicAllowed(insert, fixed, dynamic);
-    List<Column> shape = new ArrayList<>(table.columns());
-    shape.addAll(dynamic);
+    List<Literal> staticPartitionValues = staticValues(insert, table, keys);
+    List<Column> dynamicColumns =
+        table
+            .partitionColumns()
+            .subList(staticPartitionValues.size(), table.partitionColumns().size());
+    requireDynamicAllowed(insert, staticPartitionValues, dynamicColumns);
+    List<Column> targetColumns = new ArrayList<>(table.columns());
+    targetColumns.addAll(dynamicColumns);
     InsertRules rules = environment.context().catalog().insertRules(table);
-    AnalyzedQuery source = environment.analyze(withDefaults(insert, shape, rules), null);
+    AnalyzedQuery source = environment.analyze(withDefaults(insert, targetColumns, rules), null);
     source.fields().forEach(field -> field.uses().forEach(ColumnUse::markUsed));
     RelNode rows =
         constraints.enforce(
-            projectToTarget(insert, table, source, shape, dynamic, rules), shape, rules);
+            projectToTarget(insert, table, source, targetColumns, dynamicColumns, rules),
+            targetColumns,
+            rules);
     Analysis.InsertInto write =
-        new Analysis.InsertInto(table, insert.overwrite(), insert.ifNotExists(), fixed, dynamic);
-    return new AnalyzedInsert(rows, shape, write);
+        new Analysis.InsertInto(
+            table, insert.overwrite(), insert.ifNotExists(), staticPartitionValues, dynamicColumns);
+    return new AnalyzedInsert(rows, targetColumns, write);
   }
 
   /**
    * Returns the source of the INSERT with each DEFAULT in VALUES replaced by the column's declared
    * default, or by NULL if it has none.
    */
-  private Query withDefaults(Insert insert, List<Column> shape, InsertRules rules) {
+  private Query withDefaults(Insert insert, List<Column> targetColumns, InsertRules rules) {
     Query source = insert.source();
     if (!(source.body() instanceof Query.Values values)) {
       return source;
     }
     List<String> names =
         insert.columns().isEmpty()
-            ? shape.stream().map(Column::name).toList()
+            ? targetColumns.stream().map(Column::name).toList()
             : insert.columns().stream().map(Identifier::name).toList();
     List<List<SqlExpression>> rows = new ArrayList<>();
     for (List<SqlExpression> row : values.rows()) {
@@ -198,8 +203,9 @@ final class InsertAnalyzer {
     return values;
   }
 
-  private void requireDynamicAllowed(Insert insert, List<Literal> fixed, List<Column> dynamic) {
-    if (dynamic.isEmpty()) {
+  private void requireDynamicAllowed(
+      Insert insert, List<Literal> staticPartitionValues, List<Column> dynamicColumns) {
+    if (dynamicColumns.isEmpty()) {
       return;
     }
     if (insert.ifNotExists()) {
@@ -207,7 +213,7 @@ final class InsertAnalyzer {
           ErrorCode.DYNAMIC_IF_NOT_EXISTS,
           insert.location(),
           "Dynamic partitions do not support IF NOT EXISTS. Give "
-              + dynamic.get(0).name()
+              + dynamicColumns.get(0).name()
               + " a value, or select only rows of partitions that do not exist yet");
     }
     boolean enabled =
@@ -217,7 +223,7 @@ final class InsertAnalyzer {
             .context()
             .setting("hive.exec.dynamic.partition.mode", "nonstrict")
             .equalsIgnoreCase("strict");
-    if (!enabled || (strict && fixed.isEmpty())) {
+    if (!enabled || (strict && staticPartitionValues.isEmpty())) {
       throw SemanticErrors.at(
           ErrorCode.DYNAMIC_PARTITION_STRICT,
           insert.location(),
@@ -233,15 +239,16 @@ final class InsertAnalyzer {
       Insert insert,
       TableSnapshot table,
       AnalyzedQuery source,
-      List<Column> shape,
-      List<Column> dynamic,
+      List<Column> targetColumns,
+      List<Column> dynamicColumns,
       InsertRules rules) {
-    List<Integer> sourceOf = sourcePositions(insert, table, source, shape, dynamic);
+    List<Integer> sourcePositionByColumn =
+        sourcePositions(insert, table, source, targetColumns, dynamicColumns);
     CallBuilder calls = new CallBuilder(environment);
     List<RexNode> row = new ArrayList<>();
-    for (int i = 0; i < shape.size(); i++) {
-      Column column = shape.get(i);
-      int position = sourceOf.get(i);
+    for (int i = 0; i < targetColumns.size(); i++) {
+      Column column = targetColumns.get(i);
+      int position = sourcePositionByColumn.get(i);
       row.add(
           position < 0
               ? constraints.defaultOf(column, rules, source.rel())
@@ -278,37 +285,42 @@ final class InsertAnalyzer {
       Insert insert,
       TableSnapshot table,
       AnalyzedQuery source,
-      List<Column> shape,
-      List<Column> dynamic) {
+      List<Column> targetColumns,
+      List<Column> dynamicColumns) {
     List<Integer> positions = new ArrayList<>();
     int given = source.fields().size();
     if (insert.columns().isEmpty()) {
-      requireCount(insert, table, shape.size(), given);
-      for (int i = 0; i < shape.size(); i++) {
+      requireCount(insert, table, targetColumns.size(), given);
+      for (int i = 0; i < targetColumns.size(); i++) {
         positions.add(i);
       }
       return positions;
     }
-    IndexedList<String> listed = listedColumns(insert, shape);
-    boolean appended = dynamic.stream().noneMatch(column -> listed.indexOf(column.name()) >= 0);
-    requireCount(insert, table, listed.size() + (appended ? dynamic.size() : 0), given);
-    for (Column column : shape) {
-      int position = listed.indexOf(column.name());
-      if (position < 0 && appended) {
-        int inDynamic = dynamic.indexOf(column);
-        position = inDynamic < 0 ? -1 : listed.size() + inDynamic;
+    IndexedList<String> listedNames = listedColumns(insert, targetColumns);
+    boolean areDynamicColumnsAppended =
+        dynamicColumns.stream().noneMatch(column -> listedNames.indexOf(column.name()) >= 0);
+    requireCount(
+        insert,
+        table,
+        listedNames.size() + (areDynamicColumnsAppended ? dynamicColumns.size() : 0),
+        given);
+    for (Column column : targetColumns) {
+      int position = listedNames.indexOf(column.name());
+      if (position < 0 && areDynamicColumnsAppended) {
+        int dynamicIndex = dynamicColumns.indexOf(column);
+        position = dynamicIndex < 0 ? -1 : listedNames.size() + dynamicIndex;
       }
       positions.add(position);
     }
     return positions;
   }
 
-  private static IndexedList<String> listedColumns(Insert insert, List<Column> shape) {
+  private static IndexedList<String> listedColumns(Insert insert, List<Column> targetColumns) {
     IndexedList<String> names = new IndexedList<>();
-    Set<String> known = new HashSet<>();
-    shape.forEach(column -> known.add(column.name()));
+    Set<String> targetNames = new HashSet<>();
+    targetColumns.forEach(column -> targetNames.add(column.name()));
     for (Identifier column : insert.columns()) {
-      if (!known.contains(column.name())) {
+      if (!targetNames.contains(column.name())) {
         throw SemanticErrors.at(
             ErrorCode.SEMANTIC_ERROR,
             insert.location(),

@@ -62,14 +62,15 @@ final class MaterializedViewAnalyzer {
   /**
    * Analyses CREATE MATERIALIZED VIEW.
    *
-   * @param tableOf analyses the corresponding CREATE TABLE AS
+   * @param analyzeCreateTable analyses the corresponding CREATE TABLE AS
    */
   MaterializedViewAnalysis create(
       CreateMaterializedView create,
-      BiFunction<CreateTableAsSelect, AnalysisContext, Analysis> tableOf) {
+      BiFunction<CreateTableAsSelect, AnalysisContext, Analysis> analyzeCreateTable) {
     CreateView definition = create.definition();
     TextReplacements rewrites = new TextReplacements(TextReplacements.Purpose.VIEW);
-    Analysis table = tableOf.apply(asCreateTable(create), environment.recording(rewrites));
+    Analysis table =
+        analyzeCreateTable.apply(asCreateTable(create), environment.recording(rewrites));
     environment.accesses().requireUnrestrictedSources();
     List<TableName> sources = sources(environment.accesses());
     if (sources.isEmpty()) {

@@ -68,7 +68,7 @@ final class RowChangeAnalyzer {
    * A {@code bucketid} below this value is a plain bucket number, as before Hive 3. Higher values
    * contain the bucket number as a bit field.
    */
-  private static final int FIRST_PACKED_BUCKET = 1 << 29;
+  private static final int MIN_ENCODED_BUCKET_ID = 1 << 29;
 
   private final AnalysisContext environment;
   private final CallBuilder calls;
@@ -114,7 +114,7 @@ final class RowChangeAnalyzer {
     RowChangeRules.requireUpdatable(table, change);
     environment.context().catalog().requireWritable(table);
     RowChangeRules.requireDistinct(change.matched());
-    return new RowChangeAnalyzer(change, table, environment).analysis();
+    return new RowChangeAnalyzer(change, table, environment).buildAnalysis();
   }
 
   private Relation relation() {
@@ -128,7 +128,7 @@ final class RowChangeAnalyzer {
         : change.target();
   }
 
-  private Analysis analysis() {
+  private Analysis buildAnalysis() {
     rowId.touch();
     int firstRead = update.isPresent() ? 0 : table.columns().size();
     for (Field field : fields.subList(firstRead, columns.size())) {
@@ -136,20 +136,26 @@ final class RowChangeAnalyzer {
       field.uses().forEach(ColumnUse::markUsed);
     }
     Scope affected =
-        new Scope(change instanceof RowChange.Merge ? merged() : filtered(), fields, null);
+        new Scope(
+            change instanceof RowChange.Merge ? buildMergeRows() : buildFilteredRows(),
+            fields,
+            null);
     RexNode operation =
         change instanceof RowChange.Merge
-            ? last(affected.rel())
-            : number(operation(change.matched().get(0)));
+            ? lastField(affected.rel())
+            : intLiteral(operation(change.matched().get(0)));
     List<List<RexNode>> origins = new ArrayList<>();
-    List<RexNode> row = values(affected, operation, origins);
+    List<RexNode> row = buildColumnValues(affected, operation, origins);
     row.add(operation);
-    row.addAll(key(affected));
+    row.addAll(buildRowKey(affected));
     RelNode rows = Projection.of(affected.rel(), row, affected.variables());
     if (update.isPresent() || insert.isPresent()) {
-      RexNode written = RexInputRef.of(columns.size(), rows.getRowType());
-      List<RexNode> exempt = List.of(is(written, KeyedWrite.DELETE), is(written, KeyedWrite.KEEP));
-      rows = constraints.enforce(rows, columns, rules, columns.size(), exempt);
+      RexNode operationColumn = RexInputRef.of(columns.size(), rows.getRowType());
+      List<RexNode> exemptRows =
+          List.of(
+              isOperation(operationColumn, KeyedWrite.DELETE),
+              isOperation(operationColumn, KeyedWrite.KEEP));
+      rows = constraints.enforce(rows, columns, rules, columns.size(), exemptRows);
     }
     List<Column> all = new ArrayList<>(columns);
     all.addAll(KeyedWrite.CHANGE_COLUMNS);
@@ -161,7 +167,7 @@ final class RowChangeAnalyzer {
   }
 
   /** Returns the rows that UPDATE or DELETE changes. */
-  private RelNode filtered() {
+  private RelNode buildFilteredRows() {
     Optional<SqlExpression> where = change.matched().get(0).condition();
     if (where.isEmpty()) {
       return from;
@@ -176,36 +182,39 @@ final class RowChangeAnalyzer {
    * no clause changes are kept, so that the writer can report every target row that matches several
    * source rows, as Hive does.
    */
-  private RelNode merged() {
+  private RelNode buildMergeRows() {
     Scope scope = new Scope(from, fields, null);
-    RexNode none = calls.literal(null, DataType.INT);
+    RexNode noOperation = calls.literal(null, DataType.INT);
     List<RexNode> branches = new ArrayList<>();
     if (insert.isPresent()) {
       branches.add(environment.rexBuilder().makeCall(IS_NULL, scope.local(rowId)));
       branches.add(
-          choice(
+          buildCase(
               List.of(
-                  condition(scope, insert.get().condition()), number(KeyedWrite.INSERT), none)));
+                  condition(scope, insert.get().condition()),
+                  intLiteral(KeyedWrite.INSERT),
+                  noOperation)));
     }
     List<Matched> clauses = change.matched();
     for (Matched clause : clauses) {
       RexNode condition = condition(scope, clause.condition());
-      branches.addAll(List.of(condition, number(operation(clause))));
+      branches.addAll(List.of(condition, intLiteral(operation(clause))));
       if (clauses.size() > 1 && clause.equals(clauses.get(0))) {
         // Hive's MergeRewriter applies the second clause only where the first condition is false
         branches.add(environment.rexBuilder().makeCall(IS_NULL, condition));
-        branches.add(number(KeyedWrite.KEEP));
+        branches.add(intLiteral(KeyedWrite.KEEP));
       }
     }
-    branches.add(clauses.isEmpty() ? none : number(KeyedWrite.KEEP));
+    branches.add(clauses.isEmpty() ? noOperation : intLiteral(KeyedWrite.KEEP));
     List<RexNode> row =
         new ArrayList<>(environment.rexBuilder().identityProjects(from.getRowType()));
-    row.add(choice(branches));
-    RelNode decided = Projection.of(from, row, scope.variables());
+    row.add(buildCase(branches));
+    RelNode rowsWithOperation = Projection.of(from, row, scope.variables());
     return insert.isEmpty()
-        ? decided
+        ? rowsWithOperation
         : LogicalFilter.create(
-            decided, environment.rexBuilder().makeCall(IS_NOT_NULL, last(decided)));
+            rowsWithOperation,
+            environment.rexBuilder().makeCall(IS_NOT_NULL, lastField(rowsWithOperation)));
   }
 
   private static int operation(Matched clause) {
@@ -218,32 +227,36 @@ final class RowChangeAnalyzer {
    *
    * @param origins receives for each column the expressions that can give it a new value
    */
-  private List<RexNode> values(Scope scope, RexNode operation, List<List<RexNode>> origins) {
+  private List<RexNode> buildColumnValues(
+      Scope scope, RexNode operation, List<List<RexNode>> origins) {
     Map<String, SqlExpression> assigned =
         update.map(clause -> RowChangeRules.assignedValues(table, clause)).orElse(Map.of());
     Map<String, SqlExpression> inserted =
         insert.map(clause -> RowChangeRules.insertedValues(table, clause)).orElse(Map.of());
-    SqlExpression absent = new SqlExpression.DefaultValue(Location.NONE);
+    SqlExpression defaultValue = new SqlExpression.DefaultValue(Location.NONE);
     List<RexNode> row = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
-      List<RexNode> given = new ArrayList<>();
+      List<RexNode> newValues = new ArrayList<>();
       List<RexNode> branches = new ArrayList<>();
       if (insert.isPresent()) {
-        given.add(value(scope, inserted.getOrDefault(column.name(), absent), column));
-        branches.addAll(List.of(is(operation, KeyedWrite.INSERT), given.get(0)));
+        newValues.add(value(scope, inserted.getOrDefault(column.name(), defaultValue), column));
+        branches.addAll(List.of(isOperation(operation, KeyedWrite.INSERT), newValues.get(0)));
       }
       SqlExpression changed = assigned.get(column.name());
       if (changed != null) {
         RexNode value = value(scope, changed, column);
-        given.add(value);
-        branches.addAll(List.of(is(operation, KeyedWrite.UPDATE), value));
+        newValues.add(value);
+        branches.addAll(List.of(isOperation(operation, KeyedWrite.UPDATE), value));
       }
-      boolean kept = i >= table.columns().size() || (update.isPresent() && changed == null);
-      branches.add(kept ? scope.local(fields.get(i)) : calls.literal(null, column.type()));
+      boolean keepsOldValue =
+          i >= table.columns().size() || (update.isPresent() && changed == null);
+      branches.add(keepsOldValue ? scope.local(fields.get(i)) : calls.literal(null, column.type()));
       row.add(
-          changed != null && change instanceof RowChange.Update ? given.get(0) : choice(branches));
-      origins.add(given);
+          changed != null && change instanceof RowChange.Update
+              ? newValues.get(0)
+              : buildCase(branches));
+      origins.add(newValues);
     }
     return row;
   }
@@ -282,15 +295,17 @@ final class RowChangeAnalyzer {
   }
 
   /** Returns the number of the row's bucket, and the three parts of its ROW__ID. */
-  private List<RexNode> key(Scope scope) {
+  private List<RexNode> buildRowKey(Scope scope) {
     List<RexNode> parts = new ArrayList<>();
     for (String part : List.of("writeid", "bucketid", "rowid")) {
       parts.add(call(".", scope.local(rowId), calls.literal(part, DataType.STRING)));
     }
     // Hive's BucketCodec packs the number into bits 16 to 27
     RexNode packed = parts.get(1);
-    RexNode number = call("&", call("shiftright", packed, number(16)), number(0xfff));
-    parts.add(0, choice(List.of(call("<", packed, number(FIRST_PACKED_BUCKET)), packed, number)));
+    RexNode number = call("&", call("shiftright", packed, intLiteral(16)), intLiteral(0xfff));
+    parts.add(
+        0,
+        buildCase(List.of(call("<", packed, intLiteral(MIN_ENCODED_BUCKET_ID)), packed, number)));
     return parts;
   }
 
@@ -299,14 +314,14 @@ final class RowChangeAnalyzer {
    * not used, because its expressions depend on the operation and therefore on all columns of the
    * target.
    */
-  private static List<Set<Origin>> lineage(Scope scope, List<List<RexNode>> given) {
-    List<RexNode> all = given.stream().flatMap(List::stream).toList();
+  private static List<Set<Origin>> lineage(Scope scope, List<List<RexNode>> newValues) {
+    List<RexNode> all = newValues.stream().flatMap(List::stream).toList();
     var origins = ColumnLineage.of(Projection.of(scope.rel(), all, scope.variables())).iterator();
     List<Set<Origin>> lineage = new ArrayList<>();
-    for (List<RexNode> ofColumn : given) {
-      Set<Origin> united = new LinkedHashSet<>();
-      ofColumn.forEach(value -> united.addAll(origins.next()));
-      lineage.add(united);
+    for (List<RexNode> ofColumn : newValues) {
+      Set<Origin> columnOrigins = new LinkedHashSet<>();
+      ofColumn.forEach(value -> columnOrigins.addAll(origins.next()));
+      lineage.add(columnOrigins);
     }
     return lineage;
   }
@@ -315,7 +330,7 @@ final class RowChangeAnalyzer {
    * Builds a CASE expression. The operands alternate between a condition and its value, and end
    * with the ELSE value. All values have the same type.
    */
-  private RexNode choice(List<RexNode> operands) {
+  private RexNode buildCase(List<RexNode> operands) {
     RexNode otherwise = operands.get(operands.size() - 1);
     // Uses a nullable type, because other branches can be NULL even if ELSE is a constant.
     RelDataType type = calls.literal(null, CallBuilder.type(otherwise)).getType();
@@ -324,11 +339,11 @@ final class RowChangeAnalyzer {
         : environment.rexBuilder().makeCall(type, SqlStdOperatorTable.CASE, operands);
   }
 
-  private RexNode is(RexNode operation, int wanted) {
-    return call("=", operation, number(wanted));
+  private RexNode isOperation(RexNode operation, int operationCode) {
+    return call("=", operation, intLiteral(operationCode));
   }
 
-  private RexNode number(int value) {
+  private RexNode intLiteral(int value) {
     return calls.literal((long) value, DataType.INT);
   }
 
@@ -336,7 +351,7 @@ final class RowChangeAnalyzer {
     return calls.call(name, List.of(left, right), Location.NONE);
   }
 
-  private static RexNode last(RelNode rows) {
+  private static RexNode lastField(RelNode rows) {
     return RexInputRef.of(rows.getRowType().getFieldCount() - 1, rows.getRowType());
   }
 }

@@ -82,7 +82,7 @@ final class RowChangeRules {
    * Returns the values of a SET clause by column. As in Hive, the last assignment to a column wins.
    */
   static Map<String, SqlExpression> assignedValues(TableSnapshot table, Matched clause) {
-    Set<String> stored = names(table.columns());
+    Set<String> storedColumns = names(table.columns());
     Map<String, SqlExpression> values = new HashMap<>();
     for (RowChange.Assignment assignment : clause.assignments()) {
       String name = assignment.column().name();
@@ -98,7 +98,7 @@ final class RowChangeRules {
             ErrorCode.UPDATE_OF_BUCKET_COLUMN,
             "Updating values of bucketing columns is not supported.  Column " + name + ".");
       }
-      if (!stored.contains(name)) {
+      if (!storedColumns.contains(name)) {
         throw SemanticErrors.general(
             ErrorCode.UPDATE_OF_UNKNOWN_COLUMN,
             "Target column \""
@@ -130,11 +130,11 @@ final class RowChangeRules {
               + clause.values().size()
               + " values.");
     }
-    Set<String> known = names(table.allColumns());
+    Set<String> columnNames = names(table.allColumns());
     Map<String, SqlExpression> values = new HashMap<>();
     for (int i = 0; i < columns.size(); i++) {
       String name = columns.get(i);
-      if (!known.contains(name)) {
+      if (!columnNames.contains(name)) {
         throw SemanticErrors.at(
             ErrorCode.INVALID_COLUMN_REFERENCE,
             clause.columns().get(i).location(),

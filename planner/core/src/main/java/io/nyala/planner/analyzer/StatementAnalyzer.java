@@ -77,7 +77,7 @@ public final class StatementAnalyzer {
     }
     if (statement instanceof Statement.Write write) {
       return withViews(
-          analyzeInTwoPasses(context, environment -> write(write, environment)), context);
+          analyzeInTwoPasses(context, environment -> analyzeWrite(write, environment)), context);
     }
     if (statement instanceof CreateTableAsSelect create) {
       return withViews(
@@ -100,14 +100,14 @@ public final class StatementAnalyzer {
   public String textWithPolicies(Statement statement, String text, PlannerContext context) {
     return analyzeInTwoPasses(
         context,
-        outside -> {
+        baseEnvironment -> {
           TextReplacements rewrites = new TextReplacements(TextReplacements.Purpose.POLICIES);
-          AnalysisContext environment = outside.recording(rewrites);
+          AnalysisContext environment = baseEnvironment.recording(rewrites);
           for (Statement part : parts(statement)) {
             if (part instanceof Statement.QueryStatement query) {
               analyzeQuery(query, environment);
             } else if (part instanceof Statement.Write write) {
-              write(write, environment);
+              analyzeWrite(write, environment);
             } else if (part instanceof CreateTableAsSelect create) {
               createTable(create, environment);
             }
@@ -120,8 +120,8 @@ public final class StatementAnalyzer {
     if (statement instanceof Statement.Explain explain) {
       return parts(explain.statement());
     }
-    return statement instanceof Statement.MultiInsert several
-        ? several.inserts()
+    return statement instanceof Statement.MultiInsert multiInsert
+        ? multiInsert.inserts()
         : List.of(statement);
   }
 
@@ -150,8 +150,8 @@ public final class StatementAnalyzer {
     for (int i = 0; i < inserts.size(); i++) {
       Statement.Write insert = inserts.get(i);
       Analysis analysis = analyze(insert, contexts.get(i));
-      for (Analysis before : analyses) {
-        if (writeSameTarget(analysis.write().orElseThrow(), before.write().orElseThrow())) {
+      for (Analysis earlier : analyses) {
+        if (writeSameTarget(analysis.write().orElseThrow(), earlier.write().orElseThrow())) {
           throw SemanticErrors.at(
               ErrorCode.SAME_OUTPUT,
               insert.location(),
@@ -240,20 +240,21 @@ public final class StatementAnalyzer {
     return labels;
   }
 
-  private Analysis write(Statement.Write write, AnalysisContext environment) {
+  private Analysis analyzeWrite(Statement.Write write, AnalysisContext environment) {
     if (write instanceof RowChange change) {
       return RowChangeAnalyzer.analyze(change, environment);
     }
     return write instanceof Statement.Insert insert
-        ? insert(insert, environment)
-        : directory((Statement.InsertDirectory) write, environment);
+        ? analyzeInsert(insert, environment)
+        : analyzeInsertDirectory((Statement.InsertDirectory) write, environment);
   }
 
   /**
    * Analyses INSERT OVERWRITE DIRECTORY. Like Hive, it names the columns of the files by their
    * position.
    */
-  private Analysis directory(Statement.InsertDirectory insert, AnalysisContext environment) {
+  private Analysis analyzeInsertDirectory(
+      Statement.InsertDirectory insert, AnalysisContext environment) {
     environment.accesses().addRequirement(AccessAction.WRITE, new UrlObject(insert.path()));
     AnalyzedQuery query = environment.analyze(insert.source(), null);
     markUsed(query);
@@ -274,7 +275,7 @@ public final class StatementAnalyzer {
         environment.accesses());
   }
 
-  private Analysis insert(Statement.Insert insert, AnalysisContext environment) {
+  private Analysis analyzeInsert(Statement.Insert insert, AnalysisContext environment) {
     InsertAnalyzer.AnalyzedInsert analyzed =
         new InsertAnalyzer(environment, constants).analyze(insert);
     List<OutputColumn> output =
@@ -296,17 +297,17 @@ public final class StatementAnalyzer {
     markUsed(query);
     List<String> names = distinctNames(query);
     List<Integer> order = new ArrayList<>();
-    List<Integer> partitioned = new ArrayList<>();
+    List<Integer> partitionPositions = new ArrayList<>();
     for (Identifier column : create.partitionColumns()) {
-      partitioned.add(position(query, column));
+      partitionPositions.add(position(query, column));
     }
     for (int i = 0; i < query.fields().size(); i++) {
-      if (!partitioned.contains(i)) {
+      if (!partitionPositions.contains(i)) {
         order.add(i);
       }
     }
-    int stored = order.size();
-    order.addAll(partitioned);
+    int storedColumnCount = order.size();
+    order.addAll(partitionPositions);
     List<Column> columns = new ArrayList<>();
     List<RexNode> row = new ArrayList<>();
     CallBuilder calls = new CallBuilder(environment);
@@ -321,7 +322,9 @@ public final class StatementAnalyzer {
         columns.stream().map(column -> new OutputColumn(column.name(), column.type())).toList();
     Analysis.CreateTable write =
         new Analysis.CreateTable(
-            name, columns.subList(0, stored), columns.subList(stored, columns.size()));
+            name,
+            columns.subList(0, storedColumnCount),
+            columns.subList(storedColumnCount, columns.size()));
     return new Analysis(rows, output, Optional.of(write), environment.accesses());
   }
 
@@ -358,16 +361,16 @@ public final class StatementAnalyzer {
   }
 
   private static ViewAnalysis analyzeViewDefinition(
-      CreateView create, AccessAction action, AnalysisContext outside) {
+      CreateView create, AccessAction action, AnalysisContext baseEnvironment) {
     TextReplacements rewrites = new TextReplacements(TextReplacements.Purpose.VIEW);
-    AnalysisContext environment = outside.recording(rewrites);
+    AnalysisContext environment = baseEnvironment.recording(rewrites);
     TableName name = create.name().resolve(environment.database());
     environment.accesses().addRequirement(action, new TableObject(name.database(), name.table()));
     AnalyzedQuery query = environment.analyze(create.query(), null);
     markUsed(query);
     environment.accesses().requireUnrestrictedSources();
-    int given = create.columns().size();
-    if (given > 0 && given != query.fields().size()) {
+    int declaredColumnCount = create.columns().size();
+    if (declaredColumnCount > 0 && declaredColumnCount != query.fields().size()) {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           create.name().location(),
@@ -380,8 +383,9 @@ public final class StatementAnalyzer {
     Set<String> names = new HashSet<>();
     for (int i = 0; i < query.fields().size(); i++) {
       Field field = query.fields().get(i);
-      String column = given > 0 ? create.columns().get(i).name().name() : field.name();
-      String comment = given > 0 ? create.columns().get(i).comment().orElse("") : "";
+      String column =
+          declaredColumnCount > 0 ? create.columns().get(i).name().name() : field.name();
+      String comment = declaredColumnCount > 0 ? create.columns().get(i).comment().orElse("") : "";
       if (!names.add(column)) {
         throw SemanticErrors.general(
             ErrorCode.DUPLICATE_COLUMN, "Duplicate column name: " + column);
@@ -393,7 +397,7 @@ public final class StatementAnalyzer {
         name,
         columns,
         create.queryText(),
-        given == 0 ? expanded : withRenamedColumns(expanded, query, columns, name));
+        declaredColumnCount == 0 ? expanded : withRenamedColumns(expanded, query, columns, name));
   }
 
   /** See {@link io.nyala.planner.Planner#analyzeMaterializedView}. */

@@ -68,17 +68,18 @@ final class ViewCandidates {
     if (views.isEmpty()) {
       return List.of();
     }
-    Set<TableName> read = new HashSet<>();
-    collectScannedTables(query, read);
-    List<TableName> fitting =
+    Set<TableName> scannedTables = new HashSet<>();
+    collectScannedTables(query, scannedTables);
+    List<TableName> matchingViews =
         views.entrySet().stream()
-            .filter(view -> !view.getValue().isEmpty() && read.containsAll(view.getValue()))
+            .filter(
+                view -> !view.getValue().isEmpty() && scannedTables.containsAll(view.getValue()))
             .map(Map.Entry::getKey)
             .sorted(Comparator.comparing(TableName::toString))
             .limit(MAX_CANDIDATES)
             .toList();
     List<ViewCandidate> candidates = new ArrayList<>();
-    for (TableName name : fitting) {
+    for (TableName name : matchingViews) {
       context
           .catalog()
           .table(name)
@@ -113,13 +114,13 @@ final class ViewCandidates {
 
   private Optional<ViewCandidate> tryCandidate(TableSnapshot view, RelOptCluster cluster) {
     try {
-      AccessTracker first = AccessTracker.create(context);
-      analyzeView(view, environment(cluster, first));
-      Optional<GrantedAccess> access = first.unrestricted();
-      if (access.isEmpty() || first.readsSession()) {
+      AccessTracker firstPass = AccessTracker.create(context);
+      analyzeView(view, environment(cluster, firstPass));
+      Optional<GrantedAccess> access = firstPass.unrestricted();
+      if (access.isEmpty() || firstPass.readsSession()) {
         return Optional.empty();
       }
-      Optional<ViewTrees> rows = analyzeView(view, environment(cluster, first.secondPass()));
+      Optional<ViewTrees> rows = analyzeView(view, environment(cluster, firstPass.secondPass()));
       return rows.map(
           found ->
               new ViewCandidate(
@@ -153,18 +154,19 @@ final class ViewCandidates {
       return Optional.empty();
     }
     List<RexNode> columns = new ArrayList<>();
-    Set<Integer> lossy = new HashSet<>();
+    Set<Integer> lossyFields = new HashSet<>();
     for (Field field : query.fields()) {
       int position = position(view, field);
       if (position < 0) {
         return Optional.empty();
       }
       if (position >= view.columns().size() && field.type().isCharacter()) {
-        lossy.add(columns.size());
+        lossyFields.add(columns.size());
       }
       columns.add(RexInputRef.of(table.fields().get(position).index(), table.rel().getRowType()));
     }
-    return Optional.of(new ViewTrees(Projection.of(table.rel(), columns), query.rel(), lossy));
+    return Optional.of(
+        new ViewTrees(Projection.of(table.rel(), columns), query.rel(), lossyFields));
   }
 
   /**

@@ -57,7 +57,7 @@ public final class DeepStackExecutor {
 
   private static <T> T callWithThreadName(String name, Callable<T> task) throws Exception {
     Thread thread = Thread.currentThread();
-    String before = thread.getName();
+    String previousName = thread.getName();
     thread.setName(name);
     try {
       return task.call();
@@ -65,7 +65,7 @@ public final class DeepStackExecutor {
       ((Worker) thread).retire();
       throw e;
     } finally {
-      thread.setName(before);
+      thread.setName(previousName);
     }
   }
 

@@ -32,29 +32,29 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
   /**
    * Collects the names in a part of the query.
    *
-   * @param common the names of common tables. In the text of a view all names of stored tables have
-   *     a database, so they cannot be confused with common tables
+   * @param commonTableNames the names of common tables. In the text of a view all names of stored
+   *     tables have a database, so they cannot be confused with common tables
    */
-  private void visit(Object part, String database, Set<String> common) {
+  private void visit(Object part, String database, Set<String> commonTableNames) {
     if (part instanceof Collection<?> parts) {
-      parts.forEach(each -> visit(each, database, common));
-    } else if (part instanceof Optional<?> maybe) {
-      maybe.ifPresent(each -> visit(each, database, common));
+      parts.forEach(each -> visit(each, database, commonTableNames));
+    } else if (part instanceof Optional<?> optional) {
+      optional.ifPresent(each -> visit(each, database, commonTableNames));
     } else if (part instanceof Identifier identifier) {
       columns.add(identifier.name());
     } else if (part.getClass().isRecord() && part.getClass().getPackage() == PACKAGE) {
       if (part instanceof Query query) {
-        query.with().forEach(table -> common.add(table.name().name()));
+        query.with().forEach(table -> commonTableNames.add(table.name().name()));
       } else if (part instanceof ColumnName column) {
         columns.addAll(column.parts());
       } else if (part instanceof TableReference reference) {
         QualifiedName name = reference.name();
-        if (name.database().isPresent() || !common.contains(name.table())) {
+        if (name.database().isPresent() || !commonTableNames.contains(name.table())) {
           tables.add(name.resolve(database));
         }
       }
       for (RecordComponent component : part.getClass().getRecordComponents()) {
-        visit(componentValue(part, component), database, common);
+        visit(componentValue(part, component), database, commonTableNames);
       }
     }
   }

@@ -28,17 +28,17 @@ public final class AccessDecisions {
 
   /**
    * @param columns the columns that the scan may read, in any order
-   * @param masked the columns among them that the policy masks
+   * @param maskedColumns the columns among them that the policy masks
    */
   static AccessDecision of(
       AnalysisContext environment,
       TableName table,
       List<String> columns,
       TablePolicy policy,
-      Set<String> masked) {
+      Set<String> maskedColumns) {
     boolean policyScan = environment.rights() == ReadRights.POLICY;
     Map<String, String> masks = new TreeMap<>();
-    masked.forEach(column -> masks.put(column, policy.masks().getOrDefault(column, "")));
+    maskedColumns.forEach(column -> masks.put(column, policy.masks().getOrDefault(column, "")));
     return new AccessDecision(
         environment.context().access().identity().user(),
         environment.context().constants().queryId(),
@@ -57,17 +57,17 @@ public final class AccessDecisions {
    * Returns an earlier decision in a form that is valid for another query under the same policies.
    * The result is not signed.
    */
-  public static AccessDecision forNewRun(AccessDecision before, QueryConstants query) {
+  public static AccessDecision forNewRun(AccessDecision earlierDecision, QueryConstants query) {
     return new AccessDecision(
-        before.user(),
+        earlierDecision.user(),
         query.queryId(),
-        before.table(),
-        before.columns(),
-        before.filterDigest(),
-        before.maskDigest(),
-        before.policyScan(),
-        before.hdfsUser(),
-        before.policyVersion(),
+        earlierDecision.table(),
+        earlierDecision.columns(),
+        earlierDecision.filterDigest(),
+        earlierDecision.maskDigest(),
+        earlierDecision.policyScan(),
+        earlierDecision.hdfsUser(),
+        earlierDecision.policyVersion(),
         query.startTime().plus(LIFETIME).toEpochMilli(),
         "");
   }

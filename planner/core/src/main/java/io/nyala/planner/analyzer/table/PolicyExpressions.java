@@ -61,7 +61,7 @@ final class PolicyExpressions {
       RexNode condition = analyzer.condition(parse(policy.rowFilter().get()));
       return LogicalFilter.create(rows, condition, ImmutableSet.copyOf(scope.variables()));
     } catch (NyalaException e) {
-      throw unevaluablePolicy("row filter", e);
+      throw unevaluablePolicyError("row filter", e);
     }
   }
 
@@ -91,7 +91,7 @@ final class PolicyExpressions {
             }
             masks.put(column, analyzer.calls().convert(value, type));
           } catch (NyalaException e) {
-            throw unevaluablePolicy("mask of column " + column, e);
+            throw unevaluablePolicyError("mask of column " + column, e);
           }
         });
     return masks;
@@ -101,11 +101,11 @@ final class PolicyExpressions {
     return environment.parser().parseExpression(text);
   }
 
-  private NyalaException unevaluablePolicy(String what, NyalaException cause) {
+  private NyalaException unevaluablePolicyError(String policyPart, NyalaException cause) {
     if (cause.code() == ErrorCode.POLICY_UNAVAILABLE || cause.code() == ErrorCode.METASTORE_ERROR) {
       return cause;
     }
-    log.error("Cannot evaluate the {} of {}; access is denied", what, table, cause);
+    log.error("Cannot evaluate the {} of {}; access is denied", policyPart, table, cause);
     return denied(environment.context().access(), table);
   }
 

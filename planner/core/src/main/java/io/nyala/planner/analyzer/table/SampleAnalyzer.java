@@ -143,8 +143,9 @@ final class SampleAnalyzer {
     List<RexNode> values = analyzer.analyze(bucketExpressions(table, alias, sample));
     analyzer.markUsed();
     CallBuilder calls = analyzer.calls();
-    boolean second = "2".equals(table.parameters().get("bucketing_version"));
-    RexNode hash = calls.call(second ? "murmur_hash" : "hash", values, sample.location());
+    boolean usesBucketingVersion2 = "2".equals(table.parameters().get("bucketing_version"));
+    RexNode hash =
+        calls.call(usesBucketingVersion2 ? "murmur_hash" : "hash", values, sample.location());
     RexNode positive =
         calls.call("&", List.of(hash, intLiteral(SIGN_CLEARING_MASK)), sample.location());
     RexNode bucket =

@@ -51,16 +51,16 @@ public final class SecureScanBuilder {
   }
 
   public AnalyzedQuery build(TableSnapshot table, TableUse use, String key) {
-    boolean policyRights = environment.rights() == ReadRights.POLICY;
-    TablePolicy policy = policyRights ? NO_POLICY : environment.accesses().policy(table);
-    Optional<TableUse> known = environment.accesses().known(key);
-    Set<String> output = scannedColumns(table, known);
-    if (known.isPresent()) {
+    boolean readsForPolicy = environment.rights() == ReadRights.POLICY;
+    TablePolicy policy = readsForPolicy ? NO_POLICY : environment.accesses().policy(table);
+    Optional<TableUse> firstPassUse = environment.accesses().known(key);
+    Set<String> output = scannedColumns(table, firstPassUse);
+    if (firstPassUse.isPresent()) {
       requireVirtualColumnAccess(table, output);
     }
     Set<String> scanned = new LinkedHashSet<>(output);
-    known.ifPresent(first -> scanned.addAll(first.policyColumns()));
-    if (known.isEmpty()) {
+    firstPassUse.ifPresent(first -> scanned.addAll(first.policyColumns()));
+    if (firstPassUse.isEmpty()) {
       readableColumns(table).forEach(column -> scanned.add(column.name()));
     }
     List<Integer> positions = positions(table, scanned);
@@ -74,12 +74,12 @@ public final class SecureScanBuilder {
     RelNode inner = applyMasks(filtered, table, output, positions, masks);
     Set<String> maskedColumns = expressions.maskedColumns(output);
     List<Column> scannable = table.scannableColumns();
-    List<String> read = positions.stream().map(i -> scannable.get(i).name()).toList();
+    List<String> readColumns = positions.stream().map(i -> scannable.get(i).name()).toList();
     AccessDecision unsigned =
-        AccessDecisions.of(environment, table.name(), read, policy, maskedColumns);
+        AccessDecisions.of(environment, table.name(), readColumns, policy, maskedColumns);
     AccessDecision decision =
-        known.isPresent() ? environment.context().accessControl().sign(unsigned) : unsigned;
-    SecureScan secured =
+        firstPassUse.isPresent() ? environment.context().accessControl().sign(unsigned) : unsigned;
+    SecureScan secureScan =
         SecureScan.create(
             environment.cluster(),
             inner,
@@ -87,7 +87,7 @@ public final class SecureScanBuilder {
             decision,
             policy.rowFilter().isPresent(),
             maskedColumns);
-    return new AnalyzedQuery(secured, fields(table, output));
+    return new AnalyzedQuery(secureScan, fields(table, output));
   }
 
   /**
@@ -131,10 +131,10 @@ public final class SecureScanBuilder {
    * Returns the columns that the scan produces, in the table's order. There is at least one,
    * because a row needs a column.
    */
-  private static Set<String> scannedColumns(TableSnapshot table, Optional<TableUse> known) {
+  private static Set<String> scannedColumns(TableSnapshot table, Optional<TableUse> firstPassUse) {
     Set<String> output = new LinkedHashSet<>();
     for (Column column : readableColumns(table)) {
-      if (known.isEmpty() || known.get().referenced().contains(column.name())) {
+      if (firstPassUse.isEmpty() || firstPassUse.get().referenced().contains(column.name())) {
         output.add(column.name());
       }
     }

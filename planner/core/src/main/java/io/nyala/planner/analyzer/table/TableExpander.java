@@ -157,16 +157,20 @@ public final class TableExpander {
    * @throws NyalaException ACCESS_DENIED, TABLE_NOT_FOUND, NOT_SUPPORTED
    */
   public TableSnapshot lookup(QualifiedName name) {
-    TableName full = resolveTable(name);
-    environment.accesses().requireVisible(full, environment.rights());
+    TableName fullName = resolveTable(name);
+    environment.accesses().requireVisible(fullName, environment.rights());
     TableSnapshot table =
-        environment.context().catalog().table(full).orElseThrow(() -> notFound(name, full));
+        environment
+            .context()
+            .catalog()
+            .table(fullName)
+            .orElseThrow(() -> tableNotFoundError(name, fullName));
     if (table.isIceberg()) {
       table = environment.context().catalog().version(table, TableVersion.CURRENT).table();
     }
     requireReadable(table, name);
     if (environment.rights() == ReadRights.POLICY) {
-      requireLookup(table);
+      requirePolicyMayRead(table);
     }
     return table;
   }
@@ -175,11 +179,14 @@ public final class TableExpander {
    * Checks that the text of a policy may read a table, either directly or through a view. If it may
    * not, access to the protected table is denied, and the reason goes to the log.
    */
-  private void requireLookup(TableSnapshot table) {
+  private void requirePolicyMayRead(TableSnapshot table) {
     PolicyLookups lookups = environment.context().accessControl().lookups();
     String editor = environment.editor();
     if (!lookups.isReadableByPolicies(table.name())
-        && lookups.editor(editor).filter(known -> mayReadWholeTable(known, table)).isEmpty()) {
+        && lookups
+            .editor(editor)
+            .filter(editorIdentity -> mayReadWholeTable(editorIdentity, table))
+            .isEmpty()) {
       throw SemanticErrors.general(
           ErrorCode.ACCESS_DENIED,
           "The policy text reads "
@@ -197,8 +204,9 @@ public final class TableExpander {
 
   private boolean mayReadWholeTable(UserIdentity editor, TableSnapshot table) {
     AccessControl policies = environment.context().accessControl();
-    AccessContext asked = environment.context().access();
-    AccessContext context = new AccessContext(editor, asked.queryId(), asked.sessionId());
+    AccessContext userContext = environment.context().access();
+    AccessContext context =
+        new AccessContext(editor, userContext.queryId(), userContext.sessionId());
     String database = table.name().database();
     AccessRequest all =
         new AccessRequest(AccessAction.SELECT, new TableObject(database, table.name().table()));
@@ -217,30 +225,30 @@ public final class TableExpander {
    * @throws NyalaException SEMANTIC_ERROR if a persistent view refers to a temporary table
    */
   public TableName resolveTable(QualifiedName name) {
-    TableName written = name.resolve(environment.database());
+    TableName nameAsWritten = name.resolve(environment.database());
     if (environment.rights() != ReadRights.USER) {
-      return written;
+      return nameAsWritten;
     }
-    TableName meant = environment.context().catalog().resolveUserName(written);
-    if (environment.recordsText() && !meant.equals(written)) {
+    TableName resolvedName = environment.context().catalog().resolveUserName(nameAsWritten);
+    if (environment.recordsText() && !resolvedName.equals(nameAsWritten)) {
       throw SemanticErrors.general(
           ErrorCode.SEMANTIC_ERROR,
           "View definition references temporary table "
-              + written.database()
+              + nameAsWritten.database()
               + "@"
-              + written.table());
+              + nameAsWritten.table());
     }
-    return meant;
+    return resolvedName;
   }
 
-  private NyalaException notFound(QualifiedName name, TableName full) {
-    String message = HiveErrors.TABLE_NOT_FOUND + "'" + full.table() + "'";
+  private NyalaException tableNotFoundError(QualifiedName name, TableName fullName) {
+    String message = HiveErrors.TABLE_NOT_FOUND + "'" + fullName.table() + "'";
     if (environment.rights() == ReadRights.USER) {
       List<String> similar =
-          environment.context().catalog().tableNames(full.database()).stream()
-              .filter(candidate -> SimilarNames.isSimilar(candidate, full.table()))
+          environment.context().catalog().tableNames(fullName.database()).stream()
+              .filter(candidate -> SimilarNames.isSimilar(candidate, fullName.table()))
               .toList();
-      List<String> visible = environment.accesses().visibleTables(full.database(), similar);
+      List<String> visible = environment.accesses().visibleTables(fullName.database(), similar);
       if (!visible.isEmpty()) {
         message += "; did you mean '" + visible.get(0) + "'?";
       }

@@ -51,14 +51,14 @@ final class TimeTravelAnalyzer {
   TableSnapshot choose(TableSnapshot current, TableReference reference) {
     VersionChoice choice = reference.version().orElseThrow();
     boolean metadata = choice.kind() == VersionChoice.Kind.METADATA;
-    String what = metadata ? "a metadata table" : "time travel";
+    String feature = metadata ? "a metadata table" : "time travel";
     if (!current.isIceberg()) {
       throw SemanticErrors.notSupported(
           reference.location(),
-          what + " in " + reference.name() + ". Only Iceberg tables have versions");
+          feature + " in " + reference.name() + ". Only Iceberg tables have versions");
     }
     if (environment.rights() == ReadRights.POLICY) {
-      throw SemanticErrors.notSupported(reference.location(), what + " in the text of a policy");
+      throw SemanticErrors.notSupported(reference.location(), feature + " in the text of a policy");
     }
     if (metadata && environment.recordsText()) {
       throw SemanticErrors.notSupported(reference.location(), "a metadata table in a view");
@@ -71,8 +71,8 @@ final class TimeTravelAnalyzer {
     environment.accesses().noteTime();
     TableVersion version =
         switch (choice.kind()) {
-          case TIME -> time(choice.value());
-          case VERSION -> version(choice.value());
+          case TIME -> evaluateTime(choice.value());
+          case VERSION -> parseVersion(choice.value());
           case METADATA ->
               new TableVersion.Metadata(((SqlExpression.StringLiteral) choice.value()).value());
         };
@@ -90,7 +90,7 @@ final class TimeTravelAnalyzer {
     return chosen.table();
   }
 
-  private static TableVersion version(SqlExpression value) {
+  private static TableVersion parseVersion(SqlExpression value) {
     if (value instanceof SqlExpression.StringLiteral name) {
       return new TableVersion.Reference(name.value());
     }
@@ -106,23 +106,24 @@ final class TimeTravelAnalyzer {
   }
 
   /** Evaluates a time. A value without a time zone is interpreted in the session's time zone. */
-  private TableVersion time(SqlExpression value) {
+  private TableVersion evaluateTime(SqlExpression value) {
     if (environment.recordsText()) {
       // the view's rows would depend on the reader's clock and time zone
       throw SemanticErrors.notSupported(
           value.location(), "FOR SYSTEM_TIME AS OF in a view. Use FOR SYSTEM_VERSION AS OF");
     }
-    Scope nothing = new Scope(LogicalValues.createOneRow(environment.cluster()), List.of(), null);
-    ExpressionAnalyzer analyzer = new ExpressionAnalyzer(environment, nothing);
-    RexNode given = analyzer.analyze(value);
-    DataType type = CallBuilder.type(given);
+    Scope emptyScope =
+        new Scope(LogicalValues.createOneRow(environment.cluster()), List.of(), null);
+    ExpressionAnalyzer analyzer = new ExpressionAnalyzer(environment, emptyScope);
+    RexNode timeExpression = analyzer.analyze(value);
+    DataType type = CallBuilder.type(timeExpression);
     boolean isTime =
         type.isCharacter()
             || type.kind() == TypeKind.DATE
             || type.kind() == TypeKind.TIMESTAMP
             || type.kind() == TypeKind.TIMESTAMPLOCALTZ;
-    if (isTime && RexUtil.SubQueryFinder.find(given) == null) {
-      RexNode instant = analyzer.calls().convert(given, DataType.TIMESTAMPLOCALTZ);
+    if (isTime && RexUtil.SubQueryFinder.find(timeExpression) == null) {
+      RexNode instant = analyzer.calls().convert(timeExpression, DataType.TIMESTAMPLOCALTZ);
       Expression folded =
           ConstantFolder.forQuery(
                   EvaluationContext.of(

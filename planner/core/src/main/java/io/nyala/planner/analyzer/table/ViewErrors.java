@@ -48,7 +48,7 @@ public final class ViewErrors {
           ErrorCode.POLICY_UNAVAILABLE);
 
   /** Limit in characters: a longer message is not extended with the text of another view. */
-  private static final int LONGEST = 10_000;
+  private static final int MAX_MESSAGE_LENGTH = 10_000;
 
   private final StatementParser parser;
   private final PlannerContext context;
@@ -69,20 +69,21 @@ public final class ViewErrors {
       return failure;
     }
     String alias = usage.alias().map(Identifier::name).orElse(view.name().table());
-    String place = " used as " + alias + " at Line " + usage.name().location();
+    String usageDescription = " used as " + alias + " at Line " + usage.name().location();
     if (maySeeDefinition(view)) {
-      String told = String.valueOf(failure.getMessage());
-      return failure.code().kind() != ErrorKind.USER || told.length() > LONGEST
+      String originalMessage = String.valueOf(failure.getMessage());
+      return failure.code().kind() != ErrorKind.USER
+              || originalMessage.length() > MAX_MESSAGE_LENGTH
           ? failure
           : SemanticErrors.general(
               ErrorCode.SEMANTIC_ERROR,
-              HiveErrors.withoutCompilerPrefix(told)
+              HiveErrors.withoutCompilerPrefix(originalMessage)
                   + " in definition of VIEW "
                   + view.name().table()
                   + " [\n"
                   + view.viewText().orElse("")
                   + "\n]"
-                  + place);
+                  + usageDescription);
     }
     log.info("The text of the view {} cannot be read", view.name(), failure);
     if (failure.code() == ErrorCode.ACCESS_DENIED) {
@@ -95,7 +96,7 @@ public final class ViewErrors {
         failure.code().kind() == ErrorKind.USER ? ErrorCode.SEMANTIC_ERROR : failure.code(),
         "The definition of VIEW "
             + view.name()
-            + place
+            + usageDescription
             + " cannot be read. Users who may read all tables of the view see the reason");
   }
 
@@ -150,15 +151,16 @@ public final class ViewErrors {
   }
 
   /**
-   * @param seen views whose texts have been checked
+   * @param checkedViews views whose texts have been checked
    */
-  private boolean mayReadAllBelow(TableSnapshot view, Set<TableName> seen) {
+  private boolean mayReadAllBelow(TableSnapshot view, Set<TableName> checkedViews) {
     Optional<NamesInText> names = namesInDefinition(view);
     return names.isPresent()
-        && names.get().tables().stream().allMatch(table -> mayReadTable(table, names.get(), seen));
+        && names.get().tables().stream()
+            .allMatch(table -> mayReadTable(table, names.get(), checkedViews));
   }
 
-  private boolean mayReadTable(TableName name, NamesInText names, Set<TableName> seen) {
+  private boolean mayReadTable(TableName name, NamesInText names, Set<TableName> checkedViews) {
     AccessControl policies = context.accessControl();
     AccessContext access = context.access();
     return policies.isAllowed(access, selectOnTable(name))
@@ -170,7 +172,11 @@ public final class ViewErrors {
             .catalog()
             .table(name)
             .filter(this::isUnrestricted)
-            .filter(table -> !table.isView() || !seen.add(name) || mayReadAllBelow(table, seen))
+            .filter(
+                table ->
+                    !table.isView()
+                        || !checkedViews.add(name)
+                        || mayReadAllBelow(table, checkedViews))
             .isPresent();
   }
 

@@ -71,17 +71,19 @@ final class ViewExpander {
         Set<Origin> origins = new LinkedHashSet<>(lineage.get(i));
         // nested views are not in the tree, but their columns can have tags of their own
         query.fields().get(i).uses().stream()
-            .filter(below -> below.table().isView())
-            .forEach(below -> origins.add(new Origin(below.table().table(), below.column())));
+            .filter(columnUse -> columnUse.table().isView())
+            .forEach(
+                columnUse ->
+                    origins.add(new Origin(columnUse.table().table(), columnUse.column())));
         use.origins().put(columns.get(i).name(), origins);
       }
     }
     CallBuilder calls = new CallBuilder(environment);
-    List<RexNode> typed = new ArrayList<>();
+    List<RexNode> typedColumns = new ArrayList<>();
     List<Field> fields = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
-      typed.add(calls.convert(RexInputRef.of(i, query.rel().getRowType()), column.type()));
+      typedColumns.add(calls.convert(RexInputRef.of(i, query.rel().getRowType()), column.type()));
       fields.add(
           new Field(
               view.name().table(),
@@ -92,7 +94,7 @@ final class ViewExpander {
               new ColumnUse(TableUse.ofPolicy(view.name()), column.name()),
               query.fields().get(i).uses()));
     }
-    RelNode rows = Projection.of(query.rel(), typed);
+    RelNode rows = Projection.of(query.rel(), typedColumns);
     return new AnalyzedQuery(applyViewPolicy(view, key, rows, fields), fields);
   }
 

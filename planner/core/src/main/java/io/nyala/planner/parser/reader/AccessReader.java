@@ -56,37 +56,38 @@ final class AccessReader {
   private RoleGrant readRoleGrant(ASTNode node, boolean revoke) {
     List<Identifier> roles = new ArrayList<>();
     List<Principal> principals = List.of();
-    boolean option = false;
+    boolean hasGrantOption = false;
     for (ASTNode child : children(node)) {
       switch (child.getType()) {
         case HiveParser.TOK_PRINCIPAL_NAME -> principals = principals(child);
         case HiveParser.TOK_GRANT_WITH_ADMIN_OPTION, HiveParser.TOK_ADMIN_OPTION_FOR ->
-            option = true;
+            hasGrantOption = true;
         default -> roles.add(tree.identifier(child));
       }
     }
-    return new RoleGrant(revoke, roles, principals, option);
+    return new RoleGrant(revoke, roles, principals, hasGrantOption);
   }
 
   private PrivilegeGrant readPrivilegeGrant(ASTNode node, boolean revoke) {
     List<Privilege> privileges = new ArrayList<>();
     List<Principal> principals = List.of();
     Target target = null;
-    boolean option = false;
+    boolean hasGrantOption = false;
     for (ASTNode child : children(node)) {
       switch (child.getType()) {
         case HiveParser.TOK_PRIVILEGE_LIST ->
             children(child).forEach(each -> privileges.add(privilege(each)));
         case HiveParser.TOK_PRINCIPAL_NAME -> principals = principals(child);
         case HiveParser.TOK_PRIV_OBJECT -> target = target(child.child(0));
-        case HiveParser.TOK_GRANT_WITH_OPTION, HiveParser.TOK_GRANT_OPTION_FOR -> option = true;
+        case HiveParser.TOK_GRANT_WITH_OPTION, HiveParser.TOK_GRANT_OPTION_FOR ->
+            hasGrantOption = true;
         default -> throw tree.unsupportedNode(child);
       }
     }
     if (target == null) {
       throw tree.notSupported(node, "GRANT and REVOKE without ON");
     }
-    return new PrivilegeGrant(revoke, privileges, target, principals, option);
+    return new PrivilegeGrant(revoke, privileges, target, principals, hasGrantOption);
   }
 
   private Privilege privilege(ASTNode node) {

@@ -26,19 +26,19 @@ import java.util.Optional;
 
 /** Reads ALTER TABLE, ALTER VIEW and ALTER DATABASE. */
 final class AlterReader {
-  private final TreeReader text;
+  private final TreeReader tree;
   private final QueryReader queries;
   private final DefinitionReader definitions;
 
-  AlterReader(TreeReader text, QueryReader queries, DefinitionReader definitions) {
-    this.text = text;
+  AlterReader(TreeReader tree, QueryReader queries, DefinitionReader definitions) {
+    this.tree = tree;
     this.queries = queries;
     this.definitions = definitions;
   }
 
   /** Reads TOK_ALTERTABLE (name, change[, partition]). */
   Statement table(ASTNode node) {
-    QualifiedName table = text.tableName(node.child(0));
+    QualifiedName table = tree.tableName(node.child(0));
     ASTNode change = node.child(1);
     List<PartitionKey> partition =
         node.getChildCount() > 2 ? definitions.partitionKeys(node.child(2)) : List.of();
@@ -52,12 +52,12 @@ final class AlterReader {
   private TableChange readChange(ASTNode node) {
     return switch (node.getType()) {
       case HiveParser.TOK_ALTERTABLE_RENAME ->
-          new AlterStatement.Rename(text.tableName(node.child(0)));
+          new AlterStatement.Rename(tree.tableName(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_PROPERTIES ->
-          new AlterStatement.SetProperties(text.properties(node.child(0)));
+          new AlterStatement.SetProperties(tree.properties(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_DROPPROPERTIES -> unsetProperties(node);
       case HiveParser.TOK_ALTERTABLE_LOCATION, HiveParser.TOK_ALTERPARTITION_LOCATION ->
-          new AlterStatement.SetLocation(text.string(node.child(0)));
+          new AlterStatement.SetLocation(tree.string(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_ADDCOLS ->
           new AlterStatement.AddColumns(columns(node.child(0)), isCascade(node));
       case HiveParser.TOK_ALTERTABLE_REPLACECOLS ->
@@ -67,17 +67,17 @@ final class AlterReader {
           new AlterStatement.RenamePartition(definitions.partitionKeys(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_EXCHANGEPARTITION ->
           new AlterStatement.ExchangePartition(
-              definitions.partitionKeys(node.child(0)), text.tableName(node.child(1)));
+              definitions.partitionKeys(node.child(0)), tree.tableName(node.child(1)));
       case HiveParser.TOK_ALTERTABLE_SERIALIZER, HiveParser.TOK_ALTERPARTITION_SERIALIZER ->
           new AlterStatement.SetSerde(
-              text.string(node.child(0)),
-              node.getChildCount() > 1 ? text.properties(node.child(1)) : Map.of());
+              tree.string(node.child(0)),
+              node.getChildCount() > 1 ? tree.properties(node.child(1)) : Map.of());
       case HiveParser.TOK_ALTERTABLE_SETSERDEPROPERTIES,
           HiveParser.TOK_ALTERPARTITION_SETSERDEPROPERTIES ->
-          new AlterStatement.SetSerdeProperties(text.properties(node.child(0)));
+          new AlterStatement.SetSerdeProperties(tree.properties(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_UNSETSERDEPROPERTIES,
           HiveParser.TOK_ALTERPARTITION_UNSETSERDEPROPERTIES ->
-          new AlterStatement.UnsetSerdeProperties(text.propertyNames(node.child(0)));
+          new AlterStatement.UnsetSerdeProperties(tree.propertyNames(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_FILEFORMAT, HiveParser.TOK_ALTERPARTITION_FILEFORMAT ->
           fileFormat(node.child(0));
       default -> readOtherChange(node);
@@ -97,9 +97,9 @@ final class AlterReader {
               children(node).stream().map(definitions::partitionKeys).toList());
       case HiveParser.TOK_ALTERTABLE_OWNER -> new AlterStatement.SetOwner(owner(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_ADDCONSTRAINT ->
-          new AlterStatement.AddConstraint(new ConstraintReader(text).ofTable(node.child(0)));
+          new AlterStatement.AddConstraint(new ConstraintReader(tree).ofTable(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_DROPCONSTRAINT ->
-          new AlterStatement.DropConstraint(text.identifier(node.child(0)));
+          new AlterStatement.DropConstraint(tree.identifier(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_COMPACT -> compact(node);
       case HiveParser.TOK_ALTERTABLE_MERGEFILES, HiveParser.TOK_ALTERPARTITION_MERGEFILES ->
           new AlterStatement.Concatenate();
@@ -107,22 +107,22 @@ final class AlterReader {
           new AlterStatement.SetBucketCount(Integer.parseInt(node.child(0).getText()));
       case HiveParser.TOK_ALTERTABLE_SKEWED_LOCATION ->
           new AlterStatement.SetSkewedLocations(
-              new TableDefinitionReader(text, queries).skewedLocations(node.child(0).child(0)));
+              new TableDefinitionReader(tree, queries).skewedLocations(node.child(0).child(0)));
       case HiveParser.TOK_ALTERTABLE_ARCHIVE, HiveParser.TOK_ALTERTABLE_UNARCHIVE ->
-          throw text.notSupported(
+          throw tree.notSupported(
               node,
               "ARCHIVE PARTITION and UNARCHIVE PARTITION. To merge small files, use INSERT"
                   + " OVERWRITE");
       case HiveParser.TOK_ALTERTABLE_PARTCOLTYPE ->
           new AlterStatement.ChangePartitionColumn(columns(node).get(0));
       case HiveParser.TOK_ALTERTABLE_UPDATESTATS, HiveParser.TOK_ALTERPARTITION_UPDATESTATS ->
-          new AlterStatement.SetStatistics(Optional.empty(), text.properties(node.child(0)));
+          new AlterStatement.SetStatistics(Optional.empty(), tree.properties(node.child(0)));
       case HiveParser.TOK_ALTERTABLE_UPDATECOLSTATS, HiveParser.TOK_ALTERPARTITION_UPDATECOLSTATS ->
           new AlterStatement.SetStatistics(
-              Optional.of(text.identifier(node.child(0))), text.properties(node.child(1)));
+              Optional.of(tree.identifier(node.child(0))), tree.properties(node.child(1)));
       case HiveParser.TOK_ALTERTABLE_UPDATECOLUMNS ->
           new AlterStatement.UpdateColumns(isCascade(node));
-      default -> throw text.notSupported(node, "this form of ALTER TABLE");
+      default -> throw tree.notSupported(node, "this form of ALTER TABLE");
     };
   }
 
@@ -132,25 +132,25 @@ final class AlterReader {
     for (ASTNode clause : children(node).subList(1, node.getChildCount())) {
       switch (clause.getType()) {
         case HiveParser.TOK_BLOCKING -> blocking = true;
-        case HiveParser.TOK_COMPACT_POOL -> pool = Optional.of(text.string(clause.child(0)));
+        case HiveParser.TOK_COMPACT_POOL -> pool = Optional.of(tree.string(clause.child(0)));
         // Refused because a request could set the property 'location', and Hive's compaction
         // cleaner would delete that directory.
         case HiveParser.TOK_TABLEPROPERTIES ->
-            throw text.notSupported(
+            throw tree.notSupported(
                 clause, "COMPACT … WITH OVERWRITE TBLPROPERTIES. Set the table's properties");
-        default -> throw text.notSupported(clause, "COMPACT with CLUSTERED INTO or ORDER BY");
+        default -> throw tree.notSupported(clause, "COMPACT with CLUSTERED INTO or ORDER BY");
       }
     }
-    return new AlterStatement.Compact(text.string(node.child(0)), blocking, pool);
+    return new AlterStatement.Compact(tree.string(node.child(0)), blocking, pool);
   }
 
   private TableChange unsetProperties(ASTNode node) {
     return new AlterStatement.UnsetProperties(
-        text.propertyNames(node.child(0)), node.getChildCount() > 1);
+        tree.propertyNames(node.child(0)), node.getChildCount() > 1);
   }
 
   private List<ColumnDefinition> columns(ASTNode list) {
-    return new TableDefinitionReader(text, queries).columnsWithoutConstraints(list);
+    return new TableDefinitionReader(tree, queries).columnsWithoutConstraints(list);
   }
 
   private static boolean isCascade(ASTNode node) {
@@ -167,23 +167,23 @@ final class AlterReader {
     boolean cascade = false;
     Optional<Identifier> after = Optional.empty();
     Optional<TableConstraint> constraint = Optional.empty();
-    Identifier renamed = text.identifier(node.child(1));
+    Identifier newName = tree.identifier(node.child(1));
     for (ASTNode child : children(node).subList(3, node.getChildCount())) {
       switch (child.getType()) {
-        case HiveParser.StringLiteral -> comment = Optional.of(text.string(child));
+        case HiveParser.StringLiteral -> comment = Optional.of(tree.string(child));
         case HiveParser.KW_FIRST -> first = true;
         case HiveParser.TOK_ALTERTABLE_CHANGECOL_AFTER_POSITION ->
-            after = Optional.of(text.identifier(child.child(0)));
+            after = Optional.of(tree.identifier(child.child(0)));
         case HiveParser.TOK_CASCADE -> cascade = true;
         case HiveParser.TOK_RESTRICT -> cascade = false;
         default ->
             constraint =
-                Optional.of(new ConstraintReader(text).readColumnConstraint(renamed, child));
+                Optional.of(new ConstraintReader(tree).readColumnConstraint(newName, child));
       }
     }
     return new AlterStatement.ChangeColumn(
-        text.identifier(node.child(0)),
-        new ColumnDefinition(renamed, new TypeReader(text).type(node.child(2)), comment),
+        tree.identifier(node.child(0)),
+        new ColumnDefinition(newName, new TypeReader(tree).type(node.child(2)), comment),
         first,
         after,
         cascade,
@@ -201,14 +201,14 @@ final class AlterReader {
               Map.of()));
     }
     if (node.getChildCount() != 3) {
-      throw text.notSupported(node, "INPUTDRIVER and OUTPUTDRIVER");
+      throw tree.notSupported(node, "INPUTDRIVER and OUTPUTDRIVER");
     }
     return new AlterStatement.SetFileFormat(
         new StorageClause(
             Optional.empty(),
-            Optional.of(text.string(node.child(0))),
-            Optional.of(text.string(node.child(1))),
-            Optional.of(text.string(node.child(2))),
+            Optional.of(tree.string(node.child(0))),
+            Optional.of(tree.string(node.child(1))),
+            Optional.of(tree.string(node.child(2))),
             Map.of()));
   }
 
@@ -218,7 +218,7 @@ final class AlterReader {
       case HiveParser.TOK_NOT_SORTED -> new AlterStatement.NotSorted();
       default ->
           new AlterStatement.SetBuckets(
-              Optional.of(new TableDefinitionReader(text, queries).buckets(node)));
+              Optional.of(new TableDefinitionReader(tree, queries).buckets(node)));
     };
   }
 
@@ -233,7 +233,7 @@ final class AlterReader {
     if (skew.getType() == HiveParser.TOK_STOREDASDIRS) {
       return new AlterStatement.NotStoredAsDirectories();
     }
-    return new TableDefinitionReader(text, queries).skew(skew);
+    return new TableDefinitionReader(tree, queries).skew(skew);
   }
 
   private Owner owner(ASTNode node) {
@@ -242,34 +242,34 @@ final class AlterReader {
           case HiveParser.TOK_USER -> "USER";
           case HiveParser.TOK_GROUP -> "GROUP";
           case HiveParser.TOK_ROLE -> "ROLE";
-          default -> throw text.unsupportedNode(node);
+          default -> throw tree.unsupportedNode(node);
         };
     return new Owner(kind, node.child(0).getText());
   }
 
   /** Reads TOK_ALTERVIEW (name, change). */
   Statement view(ASTNode node) {
-    QualifiedName view = text.tableName(node.child(0));
+    QualifiedName view = tree.tableName(node.child(0));
     ASTNode change = node.child(1);
     return switch (change.getType()) {
       case HiveParser.TOK_ALTERVIEW_RENAME ->
           new AlterTable(
-              view, true, List.of(), new AlterStatement.Rename(text.tableName(change.child(0))));
+              view, true, List.of(), new AlterStatement.Rename(tree.tableName(change.child(0))));
       case HiveParser.TOK_ALTERVIEW_PROPERTIES ->
           new AlterTable(
               view,
               true,
               List.of(),
-              new AlterStatement.SetProperties(text.properties(change.child(0))));
+              new AlterStatement.SetProperties(tree.properties(change.child(0))));
       case HiveParser.TOK_ALTERVIEW_DROPPROPERTIES ->
           new AlterTable(view, true, List.of(), unsetProperties(change));
       case HiveParser.TOK_ALTERVIEW_AS -> viewAs(view, change.child(0));
-      default -> throw text.notSupported(change, "partitions of views");
+      default -> throw tree.notSupported(change, "partitions of views");
     };
   }
 
   private Statement viewAs(QualifiedName view, ASTNode query) {
-    Location location = text.location(query);
+    Location location = tree.location(query);
     return new AlterStatement.AlterViewAs(
         new CreateView(
             view,
@@ -279,7 +279,7 @@ final class AlterReader {
             Optional.empty(),
             Map.of(),
             queries.query(query),
-            text.source(location),
+            tree.source(location),
             location.start()));
   }
 
@@ -288,15 +288,15 @@ final class AlterReader {
     DatabaseChange change =
         switch (node.getType()) {
           case HiveParser.TOK_ALTERDATABASE_PROPERTIES ->
-              new AlterStatement.DatabaseProperties(text.properties(node.child(1)));
+              new AlterStatement.DatabaseProperties(tree.properties(node.child(1)));
           case HiveParser.TOK_ALTERDATABASE_OWNER ->
               new AlterStatement.DatabaseOwner(owner(node.child(1)));
           case HiveParser.TOK_ALTERDATABASE_LOCATION ->
-              new AlterStatement.DatabaseLocation(text.string(node.child(1)), false);
+              new AlterStatement.DatabaseLocation(tree.string(node.child(1)), false);
           case HiveParser.TOK_ALTERDATABASE_MANAGEDLOCATION ->
-              new AlterStatement.DatabaseLocation(text.string(node.child(1)), true);
-          default -> throw text.unsupportedNode(node);
+              new AlterStatement.DatabaseLocation(tree.string(node.child(1)), true);
+          default -> throw tree.unsupportedNode(node);
         };
-    return new AlterDatabase(text.identifier(node.child(0)), change);
+    return new AlterDatabase(tree.identifier(node.child(0)), change);
   }
 }

@@ -84,15 +84,16 @@ final class ConstraintReader {
       }
     }
     if (validated) {
-      throw invalid("VALIDATE feature not supported yet. Please use NOVALIDATE instead.");
+      throw invalidConstraintError(
+          "VALIDATE feature not supported yet. Please use NOVALIDATE instead.");
     }
     if (enabled && !isEnforceable(kind)) {
-      throw invalid(
+      throw invalidConstraintError(
           "ENABLE/ENFORCED feature not supported yet. Please use DISABLE/NOT ENFORCED instead.");
     }
     List<Identifier> parentColumns = columns.size() > 1 ? columns.get(1) : List.of();
     if (kind == ConstraintKind.FOREIGN_KEY && parentColumns.size() != columns.get(0).size()) {
-      throw invalid(
+      throw invalidConstraintError(
           "The number of foreign key columns should be same as number of parent key columns");
     }
     return new TableConstraint(
@@ -119,17 +120,17 @@ final class ConstraintReader {
    * stores it.
    */
   private String textWithQuotedColumns(ASTNode expression) {
-    Location whole = tree.location(expression);
+    Location expressionLocation = tree.location(expression);
     List<Identifier> names = new ArrayList<>();
     collectNames(expression, names);
     names.sort(Comparator.comparingInt(name -> name.location().start()));
     StringBuilder quoted = new StringBuilder();
-    String source = tree.source(whole);
+    String source = tree.source(expressionLocation);
     int end = 0;
     for (Identifier name : names) {
-      quoted.append(source, end, name.location().start() - whole.start());
+      quoted.append(source, end, name.location().start() - expressionLocation.start());
       quoted.append('`').append(name.name().replace("`", "``")).append('`');
-      end = name.location().end() - whole.start();
+      end = name.location().end() - expressionLocation.start();
     }
     return quoted.append(source, end, source.length()).toString();
   }
@@ -154,7 +155,8 @@ final class ConstraintReader {
     };
   }
 
-  private static NyalaException invalid(String what) {
-    return HiveErrors.semantic(ErrorCode.INVALID_CONSTRAINT, "Invalid Constraint syntax " + what);
+  private static NyalaException invalidConstraintError(String problem) {
+    return HiveErrors.semantic(
+        ErrorCode.INVALID_CONSTRAINT, "Invalid Constraint syntax " + problem);
   }
 }

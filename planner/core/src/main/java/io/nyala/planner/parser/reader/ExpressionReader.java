@@ -123,13 +123,13 @@ final class ExpressionReader {
   private SqlExpression readAndOr(ASTNode node, Location location) {
     int type = node.getType();
     List<SqlExpression> operands = new ArrayList<>();
-    Deque<ASTNode> open = new ArrayDeque<>();
-    open.push(node);
-    while (!open.isEmpty()) {
-      ASTNode current = open.pop();
+    Deque<ASTNode> pendingNodes = new ArrayDeque<>();
+    pendingNodes.push(node);
+    while (!pendingNodes.isEmpty()) {
+      ASTNode current = pendingNodes.pop();
       if (current.getType() == type) {
         for (int i = current.getChildCount() - 1; i >= 0; i--) {
-          open.push(current.child(i));
+          pendingNodes.push(current.child(i));
         }
       } else {
         operands.add(expression(current));
@@ -361,11 +361,11 @@ final class ExpressionReader {
    * Returns a location that begins at the name, without any opening parentheses before the name.
    * The grammar includes enclosing parentheses in the location of a node.
    */
-  private Location locationFromName(ASTNode name, Location whole) {
+  private Location locationFromName(ASTNode name, Location callLocation) {
     Location first = tree.location(name);
     return first.start() < 0
-        ? whole
-        : new Location(first.line(), first.column(), first.start(), whole.end());
+        ? callLocation
+        : new Location(first.line(), first.column(), first.start(), callLocation.end());
   }
 
   /** Returns the call, wrapped with its window if it has one. */

@@ -14,7 +14,7 @@ import java.util.Locale;
 final class FunctionDefinitionReader {
   private FunctionDefinitionReader() {}
 
-  static DefinitionStatement create(TreeReader text, ASTNode node) {
+  static DefinitionStatement create(TreeReader tree, ASTNode node) {
     boolean temporary = false;
     List<String> jars = new ArrayList<>();
     for (ASTNode child : children(node).subList(2, node.getChildCount())) {
@@ -23,35 +23,35 @@ final class FunctionDefinitionReader {
       } else {
         for (ASTNode resource : children(child)) {
           if (resource.child(0).getType() != HiveParser.TOK_JAR) {
-            throw text.notSupported(
+            throw tree.notSupported(
                 resource, "USING FILE and USING ARCHIVE. Add the files to the jar");
           }
-          jars.add(text.string(resource.child(1)));
+          jars.add(tree.string(resource.child(1)));
         }
       }
     }
     return new DefinitionStatement.CreateFunction(
-        name(node), temporary, text.string(node.child(1)), jars);
+        name(node), temporary, tree.string(node.child(1)), jars);
   }
 
-  static DefinitionStatement drop(TreeReader text, ASTNode node) {
+  static DefinitionStatement drop(TreeReader tree, ASTNode node) {
     boolean temporary = false;
     boolean ifExists = false;
     for (ASTNode child : children(node).subList(1, node.getChildCount())) {
       switch (child.getType()) {
         case HiveParser.TOK_TEMPORARY -> temporary = true;
         case HiveParser.TOK_IFEXISTS -> ifExists = true;
-        default -> throw text.unsupportedNode(child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
     return new DefinitionStatement.DropFunction(name(node), temporary, ifExists);
   }
 
   /** Reads TOK_CREATEMACRO (name[, parameters], body). */
-  static DefinitionStatement createMacro(TreeReader text, QueryReader queries, ASTNode node) {
+  static DefinitionStatement createMacro(TreeReader tree, QueryReader queries, ASTNode node) {
     List<Macro.Parameter> parameters = new ArrayList<>();
     if (node.getChildCount() > 2) {
-      new TableDefinitionReader(text, queries)
+      new TableDefinitionReader(tree, queries)
           .columnsWithoutConstraints(node.child(1))
           .forEach(
               column -> parameters.add(new Macro.Parameter(column.name().name(), column.type())));

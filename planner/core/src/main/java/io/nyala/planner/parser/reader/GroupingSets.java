@@ -55,7 +55,7 @@ record GroupingSets(
    * Reads TOK_GROUPING_SETS. Its children are the keys, followed by a TOK_GROUPING_SETS_EXPRESSION
    * for each set.
    */
-  static GroupingSets read(ASTNode node, TreeReader text, ExpressionReader expressions) {
+  static GroupingSets read(ASTNode node, TreeReader tree, ExpressionReader expressions) {
     List<SqlExpression> keys = new ArrayList<>();
     List<String> names = new ArrayList<>();
     List<List<Integer>> sets = new ArrayList<>();
@@ -72,7 +72,7 @@ record GroupingSets(
         if (position < 0) {
           throw HiveErrors.semantic(
               ErrorCode.GROUPING_SET_KEY,
-              "Line " + text.location(member) + " Grouping sets expression is not in GROUP BY key");
+              "Line " + tree.location(member) + " Grouping sets expression is not in GROUP BY key");
         }
         set.add(position);
         repeated.add(expressions.expression(member));

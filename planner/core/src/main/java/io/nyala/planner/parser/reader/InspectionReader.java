@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads SHOW and DESCRIBE. */
 final class InspectionReader {
-  private final TreeReader text;
+  private final TreeReader tree;
   private final QueryReader queries;
   private final DefinitionReader definitions;
 
-  InspectionReader(TreeReader text, QueryReader queries, DefinitionReader definitions) {
-    this.text = text;
+  InspectionReader(TreeReader tree, QueryReader queries, DefinitionReader definitions) {
+    this.tree = tree;
     this.queries = queries;
     this.definitions = definitions;
   }
@@ -35,7 +35,7 @@ final class InspectionReader {
       case HiveParser.TOK_SHOWTABLES -> showTables(node);
       case HiveParser.TOK_SHOW_TABLESTATUS -> showTableStatus(node);
       case HiveParser.TOK_SHOW_CREATEDATABASE ->
-          new InspectionStatement.ShowCreateDatabase(text.identifier(node.child(0)));
+          new InspectionStatement.ShowCreateDatabase(tree.identifier(node.child(0)));
       case HiveParser.TOK_SHOWVIEWS -> {
         ShowScope scope = scope(node, 0);
         yield new InspectionStatement.ShowViews(scope.database(), scope.pattern());
@@ -43,10 +43,10 @@ final class InspectionReader {
       case HiveParser.TOK_SHOWPARTITIONS -> showPartitions(node);
       case HiveParser.TOK_SHOWCOLUMNS -> showColumns(node);
       case HiveParser.TOK_SHOW_CREATETABLE ->
-          new InspectionStatement.ShowCreateTable(text.tableName(node.child(0)));
+          new InspectionStatement.ShowCreateTable(tree.tableName(node.child(0)));
       case HiveParser.TOK_SHOW_TBLPROPERTIES ->
           new InspectionStatement.ShowTableProperties(
-              text.tableName(node.child(0)), pattern(node, 1));
+              tree.tableName(node.child(0)), pattern(node, 1));
       case HiveParser.TOK_SHOWFUNCTIONS -> showFunctions(node);
       case HiveParser.TOK_SHOWLOCKS, HiveParser.TOK_SHOWDBLOCKS ->
           new InspectionStatement.ShowLocks(
@@ -54,20 +54,20 @@ final class InspectionReader {
       case HiveParser.TOK_SHOW_TRANSACTIONS -> new InspectionStatement.ShowTransactions();
       case HiveParser.TOK_SHOW_COMPACTIONS -> showCompactions(node);
       case HiveParser.TOK_SHOWCONF ->
-          new InspectionStatement.ShowConfiguration(text.string(node.child(0)));
+          new InspectionStatement.ShowConfiguration(tree.string(node.child(0)));
       case HiveParser.TOK_SHOW_RP -> new InspectionStatement.ShowResourcePlans(namedDatabase(node));
       case HiveParser.TOK_DESCTABLE -> describeTable(node);
       case HiveParser.TOK_DESCDATABASE ->
           new InspectionStatement.DescribeDatabase(
-              text.identifier(node.child(0)), isExtended(node));
+              tree.identifier(node.child(0)), isExtended(node));
       case HiveParser.TOK_DESCFUNCTION ->
           new InspectionStatement.DescribeFunction(
-              text.stringOrName(node.child(0)), isExtended(node));
+              tree.stringOrName(node.child(0)), isExtended(node));
       default -> null;
     };
   }
 
-  private static Optional<ASTNode> typed(ASTNode node) {
+  private static Optional<ASTNode> findTableTypeNode(ASTNode node) {
     return children(node).stream()
         .filter(child -> child.getType() == HiveParser.TOK_TABTYPE)
         .findFirst();
@@ -75,23 +75,23 @@ final class InspectionReader {
 
   /** Returns the table name in a TOK_TABTYPE, where the grammar represents it as an expression. */
   private Optional<QualifiedName> namedTable(ASTNode node) {
-    return typed(node)
+    return findTableTypeNode(node)
         .map(type -> type.child(0))
         .map(
             name ->
                 name.getType() == HiveParser.DOT
                     ? new QualifiedName(
-                        text.location(name),
-                        Optional.of(text.identifier(name.child(0)).name()),
-                        text.identifier(name.child(1)).name())
+                        tree.location(name),
+                        Optional.of(tree.identifier(name.child(0)).name()),
+                        tree.identifier(name.child(1)).name())
                     : name.getType() == HiveParser.TOK_TABNAME
-                        ? text.tableName(name)
+                        ? tree.tableName(name)
                         : new QualifiedName(
-                            text.location(name), Optional.empty(), text.identifier(name).name()));
+                            tree.location(name), Optional.empty(), tree.identifier(name).name()));
   }
 
   private List<PartitionKey> namedPartition(ASTNode node) {
-    return typed(node)
+    return findTableTypeNode(node)
         .filter(type -> type.getChildCount() > 1)
         .map(type -> definitions.partitionKeys(type.child(1)))
         .orElse(List.of());
@@ -99,22 +99,22 @@ final class InspectionReader {
 
   private InspectionStatement showCompactions(ASTNode node) {
     List<ASTNode> keys =
-        clause(node, HiveParser.TOK_ORDERBY).map(TreeReader::children).orElse(List.of());
+        findClause(node, HiveParser.TOK_ORDERBY).map(TreeReader::children).orElse(List.of());
     for (ASTNode key : keys) {
       if (key.child(0).child(0).getType() != HiveParser.TOK_TABLE_OR_COL) {
-        throw text.notSupported(key, "SHOW COMPACTIONS … ORDER BY an expression");
+        throw tree.notSupported(key, "SHOW COMPACTIONS … ORDER BY an expression");
       }
     }
-    Optional<ASTNode> limit = clause(node, HiveParser.TOK_LIMIT);
+    Optional<ASTNode> limit = findClause(node, HiveParser.TOK_LIMIT);
     if (limit.isPresent() && limit.get().getChildCount() > 1) {
-      throw text.notSupported(limit.get(), "an offset in SHOW COMPACTIONS … LIMIT");
+      throw tree.notSupported(limit.get(), "an offset in SHOW COMPACTIONS … LIMIT");
     }
     return new InspectionStatement.ShowCompactions(
         namedDatabase(node),
         namedTable(node),
         namedPartition(node),
         new InspectionStatement.CompactionFilter(
-            clause(node, HiveParser.TOK_COMPACT_ID).map(this::compactionId),
+            findClause(node, HiveParser.TOK_COMPACT_ID).map(this::compactionId),
             stringClause(node, HiveParser.TOK_COMPACT_POOL),
             stringClause(node, HiveParser.TOK_COMPACTION_TYPE),
             stringClause(node, HiveParser.TOK_COMPACTION_STATUS)),
@@ -126,15 +126,15 @@ final class InspectionReader {
     try {
       return Long.parseLong(clause.child(0).getText());
     } catch (NumberFormatException e) {
-      throw text.notSupported(clause, "a compaction id that is not a BIGINT");
+      throw tree.notSupported(clause, "a compaction id that is not a BIGINT");
     }
   }
 
   private Optional<String> stringClause(ASTNode node, int type) {
-    return clause(node, type).map(found -> text.string(found.child(0)));
+    return findClause(node, type).map(found -> tree.string(found.child(0)));
   }
 
-  private static Optional<ASTNode> clause(ASTNode node, int type) {
+  private static Optional<ASTNode> findClause(ASTNode node, int type) {
     return children(node).stream().filter(child -> child.getType() == type).findFirst();
   }
 
@@ -142,7 +142,7 @@ final class InspectionReader {
   private Optional<Identifier> namedDatabase(ASTNode node) {
     return children(node).stream()
         .filter(child -> child.getType() == HiveParser.Identifier)
-        .map(text::identifier)
+        .map(tree::identifier)
         .findFirst();
   }
 
@@ -156,7 +156,7 @@ final class InspectionReader {
       return false;
     }
     if (node.child(1).getType() != HiveParser.KW_EXTENDED) {
-      throw text.unsupportedNode(node.child(1));
+      throw tree.unsupportedNode(node.child(1));
     }
     return true;
   }
@@ -172,12 +172,12 @@ final class InspectionReader {
       if (child.getType() == HiveParser.TOK_FROM) {
         databaseNext = true;
       } else if (databaseNext) {
-        database = Optional.of(text.identifier(child));
+        database = Optional.of(tree.identifier(child));
         databaseNext = false;
       } else if (child.getType() == HiveParser.StringLiteral) {
-        pattern = Optional.of(text.string(child));
+        pattern = Optional.of(tree.string(child));
       } else if (child.getType() != HiveParser.KW_LIKE && child.getType() != HiveParser.KW_SORTED) {
-        throw text.unsupportedNode(child);
+        throw tree.unsupportedNode(child);
       }
     }
     return new ShowScope(database, pattern);
@@ -185,7 +185,7 @@ final class InspectionReader {
 
   private Optional<String> pattern(ASTNode node, int index) {
     return node.getChildCount() > index
-        ? Optional.of(text.string(node.child(index)))
+        ? Optional.of(tree.string(node.child(index)))
         : Optional.empty();
   }
 
@@ -197,7 +197,7 @@ final class InspectionReader {
     boolean databaseNext = false;
     for (ASTNode child : children(node)) {
       if (databaseNext) {
-        database = Optional.of(text.identifier(child));
+        database = Optional.of(tree.identifier(child));
         databaseNext = false;
         continue;
       }
@@ -205,15 +205,15 @@ final class InspectionReader {
         case HiveParser.TOK_FROM -> databaseNext = true;
         case HiveParser.KW_EXTENDED -> extended = true;
         case HiveParser.KW_LIKE -> {}
-        case HiveParser.StringLiteral -> pattern = Optional.of(text.string(child));
+        case HiveParser.StringLiteral -> pattern = Optional.of(tree.string(child));
         case HiveParser.TOK_TABLE_TYPE -> {
           if (!child.child(0).getText().equalsIgnoreCase("table_type")) {
-            throw text.notSupported(
+            throw tree.notSupported(
                 child, "this condition in SHOW TABLES. Use WHERE `table_type` = '…'");
           }
-          kind = Optional.of(text.string(child.child(1)));
+          kind = Optional.of(tree.string(child.child(1)));
         }
-        default -> throw text.unsupportedNode(child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
     return new InspectionStatement.ShowTables(database, pattern, extended, kind);
@@ -227,18 +227,18 @@ final class InspectionReader {
       if (child.getType() == HiveParser.TOK_PARTSPEC) {
         partition = definitions.partitionKeys(child);
       } else {
-        database = Optional.of(text.identifier(child));
+        database = Optional.of(tree.identifier(child));
       }
     }
     return new InspectionStatement.ShowTableStatus(
-        database, text.stringOrName(node.child(0)), partition);
+        database, tree.stringOrName(node.child(0)), partition);
   }
 
   private InspectionStatement showFunctions(ASTNode node) {
     Optional<String> pattern = Optional.empty();
     for (ASTNode child : children(node)) {
       if (child.getType() != HiveParser.KW_LIKE) {
-        pattern = Optional.of(text.stringOrName(child));
+        pattern = Optional.of(tree.stringOrName(child));
       }
     }
     return new InspectionStatement.ShowFunctions(pattern);
@@ -257,39 +257,39 @@ final class InspectionReader {
         case HiveParser.TOK_ORDERBY ->
             children(child).forEach(direction -> order.add(partitionOrder(direction)));
         case HiveParser.TOK_LIMIT -> limit = limit(child);
-        default -> throw text.unsupportedNode(child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
     return new InspectionStatement.ShowPartitions(
-        text.tableName(node.child(0)), partition, filter, order, limit);
+        tree.tableName(node.child(0)), partition, filter, order, limit);
   }
 
   private InspectionStatement.PartitionOrder partitionOrder(ASTNode direction) {
     ASTNode nulls = direction.child(0);
     ASTNode column = nulls.child(0);
     if (column.getType() != HiveParser.TOK_TABLE_OR_COL) {
-      throw text.notSupported(
+      throw tree.notSupported(
           column, "SHOW PARTITIONS … ORDER BY a column that is not a partition column");
     }
     return new InspectionStatement.PartitionOrder(
-        text.identifier(column.child(0)),
+        tree.identifier(column.child(0)),
         direction.getType() == HiveParser.TOK_TABSORTCOLNAMEDESC,
         nulls.getType() == HiveParser.TOK_NULLS_FIRST);
   }
 
   private int limit(ASTNode node) {
     if (node.getChildCount() != 1) {
-      throw text.notSupported(node, "an offset in SHOW PARTITIONS … LIMIT");
+      throw tree.notSupported(node, "an offset in SHOW PARTITIONS … LIMIT");
     }
     try {
       return Integer.parseInt(node.child(0).getText());
     } catch (NumberFormatException e) {
-      throw text.unsupportedNode(node);
+      throw tree.unsupportedNode(node);
     }
   }
 
   private InspectionStatement showColumns(ASTNode node) {
-    QualifiedName name = text.tableName(node.child(0));
+    QualifiedName name = tree.tableName(node.child(0));
     boolean sorted =
         children(node).stream().anyMatch(child -> child.getType() == HiveParser.KW_SORTED);
     ShowScope scope = scope(node, 1);
@@ -311,7 +311,7 @@ final class InspectionReader {
           switch (child.getType()) {
             case HiveParser.KW_EXTENDED -> Detail.EXTENDED;
             case HiveParser.KW_FORMATTED -> Detail.FORMATTED;
-            default -> throw text.unsupportedNode(child);
+            default -> throw tree.unsupportedNode(child);
           };
     }
     List<PartitionKey> partition = List.of();
@@ -319,11 +319,11 @@ final class InspectionReader {
     for (ASTNode child : children(target).subList(1, target.getChildCount())) {
       switch (child.getType()) {
         case HiveParser.TOK_PARTSPEC -> partition = definitions.partitionKeys(child);
-        case HiveParser.DOT -> throw text.notSupported(child, "DESCRIBE of nested fields");
-        default -> column = Optional.of(text.identifier(child));
+        case HiveParser.DOT -> throw tree.notSupported(child, "DESCRIBE of nested fields");
+        default -> column = Optional.of(tree.identifier(child));
       }
     }
     return new InspectionStatement.DescribeTable(
-        text.tableName(target.child(0)), detail, partition, column);
+        tree.tableName(target.child(0)), detail, partition, column);
   }
 }

@@ -58,7 +58,7 @@ final class MaterializedViewReader {
     if (query == null) {
       throw tree.unsupportedNode(node);
     }
-    Location place = tree.location(query);
+    Location queryLocation = tree.location(query);
     CreateView definition =
         new CreateView(
             tree.tableName(node.child(0)),
@@ -68,8 +68,8 @@ final class MaterializedViewReader {
             comment,
             properties,
             queries.query(query),
-            tree.source(place),
-            place.start());
+            tree.source(queryLocation),
+            queryLocation.start());
     return new MaterializedViewStatement.CreateMaterializedView(
         definition,
         rewriting,

@@ -29,17 +29,17 @@ final class OrderedSetAggregates {
   }
 
   static SqlExpression call(
-      TreeReader text,
+      TreeReader tree,
       ASTNode node,
       String name,
       List<SqlExpression> arguments,
       List<Query.SortItem> order) {
     if (arguments.size() != 1 || order.size() != 1) {
-      throw text.notSupported(node, "WITHIN GROUP with more than one argument and one key");
+      throw tree.notSupported(node, "WITHIN GROUP with more than one argument and one key");
     }
     OrderedSetAggregates set =
         new OrderedSetAggregates(
-            text.location(node),
+            tree.location(node),
             order.get(0).expression(),
             arguments.get(0),
             order.get(0).descending());
@@ -50,7 +50,7 @@ final class OrderedSetAggregates {
       case "percent_rank" -> set.call("/", set.countBefore(false, false), set.countAllRows());
       case "cume_dist" ->
           set.call("/", set.plusOne(set.countBefore(true, false)), set.plusOne(set.countAllRows()));
-      default -> throw text.notSupported(node, "WITHIN GROUP after '" + name + "'");
+      default -> throw tree.notSupported(node, "WITHIN GROUP after '" + name + "'");
     };
   }
 
@@ -73,11 +73,11 @@ final class OrderedSetAggregates {
   /**
    * Returns a call that counts the rows whose key sorts before the argument.
    *
-   * @param equalToo whether to include rows whose key equals the argument
+   * @param includesEqualKeys whether to include rows whose key equals the argument
    * @param distinct whether to count distinct keys instead of rows
    */
-  private SqlExpression countBefore(boolean equalToo, boolean distinct) {
-    String operator = (descending ? ">" : "<") + (equalToo ? "=" : "");
+  private SqlExpression countBefore(boolean includesEqualKeys, boolean distinct) {
+    String operator = (descending ? ">" : "<") + (includesEqualKeys ? "=" : "");
     SqlExpression counted =
         new SqlExpression.SearchedCase(
             location, List.of(new Branch(call(operator, key, argument), key)), Optional.empty());

@@ -19,34 +19,34 @@ final class PreparedReader {
   private PreparedReader() {}
 
   /** Reads TOK_PREPARE (query, name). */
-  static SessionStatement prepare(TreeReader text, ASTNode node) {
+  static SessionStatement prepare(TreeReader tree, ASTNode node) {
     ASTNode query = node.child(0);
-    List<Location> places = new ArrayList<>();
-    Deque<ASTNode> open = new ArrayDeque<>(List.of(query));
-    while (!open.isEmpty()) {
-      ASTNode current = open.pop();
+    List<Location> parameterLocations = new ArrayList<>();
+    Deque<ASTNode> pendingNodes = new ArrayDeque<>(List.of(query));
+    while (!pendingNodes.isEmpty()) {
+      ASTNode current = pendingNodes.pop();
       if (current.getType() == HiveParser.TOK_PARAMETER) {
-        places.add(text.location(current));
+        parameterLocations.add(tree.location(current));
       }
-      children(current).forEach(open::push);
+      children(current).forEach(pendingNodes::push);
     }
-    places.sort(Comparator.comparingInt(Location::start));
-    Location whole = text.location(query);
+    parameterLocations.sort(Comparator.comparingInt(Location::start));
+    Location queryLocation = tree.location(query);
     List<String> pieces = new ArrayList<>();
-    int from = whole.start();
-    for (Location place : places) {
-      pieces.add(text.source(new Location(0, 0, from, place.start())));
-      from = place.end();
+    int from = queryLocation.start();
+    for (Location parameter : parameterLocations) {
+      pieces.add(tree.source(new Location(0, 0, from, parameter.start())));
+      from = parameter.end();
     }
-    pieces.add(text.source(new Location(0, 0, from, whole.end())));
+    pieces.add(tree.source(new Location(0, 0, from, queryLocation.end())));
     return new SessionStatement.Prepare(name(node), new PreparedText(pieces));
   }
 
   /** Reads TOK_EXECUTE (literals, name). */
-  static SessionStatement execute(TreeReader text, ASTNode node) {
+  static SessionStatement execute(TreeReader tree, ASTNode node) {
     List<String> literals = new ArrayList<>();
     for (ASTNode literal : children(node.child(0))) {
-      literals.add(text.source(text.location(literal)));
+      literals.add(tree.source(tree.location(literal)));
     }
     return new SessionStatement.Execute(name(node), literals);
   }

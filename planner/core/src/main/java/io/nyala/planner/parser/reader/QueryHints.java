@@ -22,7 +22,7 @@ final class QueryHints {
 
   private QueryHints() {}
 
-  static void check(TreeReader text, ASTNode node) {
+  static void check(TreeReader tree, ASTNode node) {
     String hints = node.getText().strip();
     if (hints.startsWith("/*+")) {
       hints = hints.substring(3);
@@ -35,21 +35,21 @@ final class QueryHints {
     while (!matcher.hitEnd() && matcher.lookingAt()) {
       String name = matcher.group(1);
       if (!KNOWN_HINTS.contains(name.toLowerCase(Locale.ROOT))) {
-        throw unknownHint(text, node, name);
+        throw unknownHint(tree, node, name);
       }
       if (matcher.group(2) == null || matcher.group(2).isBlank()) {
-        throw error(text, node, "the hint '" + name + "' needs the name of a table");
+        throw error(tree, node, "the hint '" + name + "' needs the name of a table");
       }
       matcher.region(matcher.end(), hints.length());
     }
     if (matcher.regionStart() < hints.length()) {
-      throw unknownHint(text, node, hints.substring(matcher.regionStart()));
+      throw unknownHint(tree, node, hints.substring(matcher.regionStart()));
     }
   }
 
-  private static NyalaException unknownHint(TreeReader text, ASTNode node, String name) {
+  private static NyalaException unknownHint(TreeReader tree, ASTNode node, String name) {
     return error(
-        text,
+        tree,
         node,
         "no viable alternative at input '"
             + name
@@ -57,8 +57,8 @@ final class QueryHints {
             + String.join(", ", KNOWN_HINTS.stream().sorted().toList()));
   }
 
-  private static NyalaException error(TreeReader text, ASTNode node, String message) {
+  private static NyalaException error(TreeReader tree, ASTNode node, String message) {
     return HiveErrors.semantic(
-        "Line " + text.location(node) + " failed to parse query hint: " + message);
+        "Line " + tree.location(node) + " failed to parse query hint: " + message);
   }
 }

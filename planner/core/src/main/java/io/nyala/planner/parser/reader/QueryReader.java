@@ -39,12 +39,12 @@ final class QueryReader {
    */
   private static final int MAX_JOINS = 499;
 
-  private final TreeReader text;
+  private final TreeReader tree;
   private final ExpressionReader expressions;
 
-  QueryReader(TreeReader text) {
-    this.text = text;
-    this.expressions = new ExpressionReader(text, this);
+  QueryReader(TreeReader tree) {
+    this.tree = tree;
+    this.expressions = new ExpressionReader(tree, this);
   }
 
   ExpressionReader expressions() {
@@ -62,7 +62,7 @@ final class QueryReader {
   Query query(ASTNode node) {
     if (setKind(node) != null) {
       return new Query(
-          text.location(node),
+          tree.location(node),
           List.of(),
           setOperation(node),
           List.of(),
@@ -74,7 +74,7 @@ final class QueryReader {
     if (destination.getType() != HiveParser.TOK_DESTINATION
         || destination.child(0).getType() != HiveParser.TOK_DIR
         || destination.child(0).child(0).getType() != HiveParser.TOK_TMP_FILE) {
-      throw text.notSupported(node, "INSERT inside a query");
+      throw tree.notSupported(node, "INSERT inside a query");
     }
     return rows(node);
   }
@@ -83,7 +83,7 @@ final class QueryReader {
   List<ASTNode> inserts(ASTNode node) {
     Clauses clauses = clauses(node, false);
     if (clauses.inserts.isEmpty()) {
-      throw text.unsupportedNode(node);
+      throw tree.unsupportedNode(node);
     }
     return clauses.inserts;
   }
@@ -91,7 +91,7 @@ final class QueryReader {
   private ASTNode onlyInsert(ASTNode node) {
     List<ASTNode> inserts = inserts(node);
     if (inserts.size() > 1) {
-      throw text.notSupported(inserts.get(1), "several INSERTs or SELECTs inside a query");
+      throw tree.notSupported(inserts.get(1), "several INSERTs or SELECTs inside a query");
     }
     return inserts.get(0);
   }
@@ -103,12 +103,12 @@ final class QueryReader {
 
   /** Reads the query of one of several TOK_INSERT nodes in a TOK_QUERY. */
   Query rows(ASTNode node, ASTNode insert) {
-    return new BlockReader(clauses(node, true), insert).read(text.location(node));
+    return new BlockReader(clauses(node, true), insert).read(tree.location(node));
   }
 
   private Clauses clauses(ASTNode node, boolean withTables) {
     if (node.getType() != HiveParser.TOK_QUERY) {
-      throw text.unsupportedNode(node);
+      throw tree.unsupportedNode(node);
     }
     Clauses clauses = new Clauses();
     for (ASTNode child : children(node)) {
@@ -120,7 +120,7 @@ final class QueryReader {
         }
         case HiveParser.TOK_FROM -> clauses.from = child;
         case HiveParser.TOK_INSERT -> clauses.inserts.add(child);
-        default -> throw text.unsupportedNode(child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
     return clauses;
@@ -128,8 +128,8 @@ final class QueryReader {
 
   private Query.CommonTable commonTable(ASTNode node) {
     List<Identifier> columns =
-        node.getChildCount() > 2 ? text.identifiers(node.child(2)) : List.of();
-    return new Query.CommonTable(text.identifier(node.child(1)), columns, query(node.child(0)));
+        node.getChildCount() > 2 ? tree.identifiers(node.child(2)) : List.of();
+    return new Query.CommonTable(tree.identifier(node.child(1)), columns, query(node.child(0)));
   }
 
   private static @Nullable SetKind setKind(ASTNode node) {
@@ -152,7 +152,7 @@ final class QueryReader {
   private Query.SetOperation setOperation(ASTNode node) {
     SetKind kind = setKind(node);
     if (kind == null) {
-      throw text.unsupportedNode(node);
+      throw tree.unsupportedNode(node);
     }
     Deque<Query> inputs = new ArrayDeque<>();
     ASTNode current = node;
@@ -211,10 +211,10 @@ final class QueryReader {
         }
         case HiveParser.TOK_CUBE_GROUPBY -> {
           groupBy = expressions.expressions(children(node));
-          groupingSets = GroupingSets.cube(text.location(node), groupBy.size());
+          groupingSets = GroupingSets.cube(tree.location(node), groupBy.size());
         }
         case HiveParser.TOK_GROUPING_SETS -> {
-          GroupingSets sets = GroupingSets.read(node, text, expressions);
+          GroupingSets sets = GroupingSets.read(node, tree, expressions);
           groupBy = sets.keys();
           groupingSets = sets.sets();
           repeatedKeys = sets.repeated();
@@ -228,7 +228,7 @@ final class QueryReader {
           sortBy = distributeBy.stream().map(key -> new Query.SortItem(key, false, true)).toList();
         }
         case HiveParser.KW_WINDOW -> windows = expressions.windows().definitions(node);
-        default -> throw text.unsupportedNode(node);
+        default -> throw tree.unsupportedNode(node);
       }
     }
 
@@ -243,7 +243,7 @@ final class QueryReader {
       ASTNode from = clauses.from;
       if (isSetReference(node)) {
         if (from == null) {
-          throw text.unsupportedNode(node);
+          throw tree.unsupportedNode(node);
         }
         return readSetReference(from.child(0).child(0), distinct);
       }
@@ -254,7 +254,7 @@ final class QueryReader {
         }
       }
       return new Query.Select(
-          text.location(node),
+          tree.location(node),
           distinct,
           items(node),
           from == null ? Optional.empty() : Optional.of(relation(from.child(0))),
@@ -339,7 +339,7 @@ final class QueryReader {
       List<ASTNode> fields = children(row);
       rows.add(expressions.expressions(fields.subList(1, fields.size())));
     }
-    return Optional.of(new Query.Values(text.location(select), rows));
+    return Optional.of(new Query.Values(tree.location(select), rows));
   }
 
   private static boolean isCall(ASTNode node, String name) {
@@ -353,8 +353,8 @@ final class QueryReader {
     for (ASTNode child : children(select)) {
       switch (child.getType()) {
         case HiveParser.TOK_SELEXPR -> items.add(item(child));
-        case HiveParser.QUERY_HINT -> QueryHints.check(text, child);
-        default -> throw text.unsupportedNode(child);
+        case HiveParser.QUERY_HINT -> QueryHints.check(tree, child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
     return items;
@@ -367,21 +367,21 @@ final class QueryReader {
         Optional<QualifiedName> qualifier =
             expression.getChildCount() == 0
                 ? Optional.empty()
-                : Optional.of(text.tableName(expression.child(0)));
-        return new SelectItem.AllColumns(text.location(expression), qualifier);
+                : Optional.of(tree.tableName(expression.child(0)));
+        return new SelectItem.AllColumns(tree.location(expression), qualifier);
       }
-      case HiveParser.TOK_TRANSFORM -> throw text.notSupported(node, "TRANSFORM");
+      case HiveParser.TOK_TRANSFORM -> throw tree.notSupported(node, "TRANSFORM");
       default -> {
         if (node.getChildCount() > 2) {
           List<Identifier> aliases = new ArrayList<>();
           children(node).subList(1, node.getChildCount()).stream()
-              .map(text::identifier)
+              .map(tree::identifier)
               .forEach(aliases::add);
           return new SelectItem.Columns(expressions.expression(expression), aliases);
         }
         Optional<Identifier> alias =
             node.getChildCount() > 1
-                ? Optional.of(text.identifier(node.child(1)))
+                ? Optional.of(tree.identifier(node.child(1)))
                 : Optional.empty();
         return new SelectItem.Expression(expressions.expression(expression), alias);
       }
@@ -413,7 +413,7 @@ final class QueryReader {
     try {
       return Long.parseLong(node.getText());
     } catch (NumberFormatException e) {
-      throw text.notSupported(node, "LIMIT '" + node.getText() + "'. LIMIT needs a whole number");
+      throw tree.notSupported(node, "LIMIT '" + node.getText() + "'. LIMIT needs a whole number");
     }
   }
 
@@ -430,9 +430,9 @@ final class QueryReader {
           joins(node);
       case HiveParser.TOK_LATERAL_VIEW, HiveParser.TOK_LATERAL_VIEW_OUTER -> lateralView(node);
       case HiveParser.TOK_PTBLFUNCTION ->
-          throw text.notSupported(node, "partitioned table functions");
-      case HiveParser.TOK_UNIQUEJOIN -> throw text.notSupported(node, "UNIQUEJOIN");
-      default -> throw text.unsupportedNode(node);
+          throw tree.notSupported(node, "partitioned table functions");
+      case HiveParser.TOK_UNIQUEJOIN -> throw tree.notSupported(node, "UNIQUEJOIN");
+      default -> throw tree.unsupportedNode(node);
     };
   }
 
@@ -447,16 +447,16 @@ final class QueryReader {
     for (int i = 1; i < item.getChildCount(); i++) {
       ASTNode child = item.child(i);
       if (child.getType() == HiveParser.TOK_TABALIAS) {
-        alias = text.identifier(child.child(0));
+        alias = tree.identifier(child.child(0));
       } else {
-        columns.add(text.identifier(child));
+        columns.add(tree.identifier(child));
       }
     }
     if (alias == null) {
-      throw text.unsupportedNode(node);
+      throw tree.unsupportedNode(node);
     }
     return new Relation.LateralView(
-        text.location(node),
+        tree.location(node),
         relation(node.child(1)),
         expressions.expression(item.child(0)),
         node.getType() == HiveParser.TOK_LATERAL_VIEW_OUTER,
@@ -470,10 +470,10 @@ final class QueryReader {
     QualifiedName name =
         metadata
             ? new QualifiedName(
-                text.location(parts),
-                Optional.of(text.identifier(parts.child(0)).name()),
-                text.identifier(parts.child(1)).name())
-            : text.tableName(parts);
+                tree.location(parts),
+                Optional.of(tree.identifier(parts.child(0)).name()),
+                tree.identifier(parts.child(1)).name())
+            : tree.tableName(parts);
     Optional<Query.Sample> sample = Optional.empty();
     Optional<Query.VersionChoice> version = Optional.empty();
     Optional<Identifier> alias = Optional.empty();
@@ -491,15 +491,15 @@ final class QueryReader {
                             : Query.VersionChoice.Kind.VERSION,
                         expressions.expression(child.child(0))));
         case HiveParser.TOK_TABLEPROPERTIES ->
-            throw text.notSupported(child, "properties of a table reference");
+            throw tree.notSupported(child, "properties of a table reference");
         default -> alias = Optional.of(alias(child));
       }
     }
     if (metadata) {
       if (version.isPresent()) {
-        throw text.notSupported(parts, "time travel in a metadata table");
+        throw tree.notSupported(parts, "time travel in a metadata table");
       }
-      Identifier last = text.identifier(parts.child(2));
+      Identifier last = tree.identifier(parts.child(2));
       SqlExpression value = new SqlExpression.StringLiteral(last.location(), last.name());
       version = Optional.of(new Query.VersionChoice(Query.VersionChoice.Kind.METADATA, value));
       alias = Optional.of(alias.orElse(last));
@@ -510,7 +510,7 @@ final class QueryReader {
   private Query.Sample bucketSample(ASTNode node) {
     List<ASTNode> on = children(node).subList(2, node.getChildCount());
     return new Query.Sample.Bucket(
-        text.location(node),
+        tree.location(node),
         number(node.child(0)),
         number(node.child(1)),
         expressions.expressions(on));
@@ -519,12 +519,12 @@ final class QueryReader {
   private Query.Sample splitSample(ASTNode node) {
     return switch (node.child(0).getType()) {
       case HiveParser.TOK_ROWCOUNT ->
-          new Query.Sample.Rows(text.location(node), number(node.child(1)));
+          new Query.Sample.Rows(tree.location(node), number(node.child(1)));
       case HiveParser.TOK_PERCENT ->
-          new Query.Sample.Share(text.location(node), percent(node.child(1)));
+          new Query.Sample.Share(tree.location(node), percent(node.child(1)));
       case HiveParser.TOK_LENGTH ->
-          new Query.Sample.Length(text.location(node), length(node.child(1).getText()));
-      default -> throw text.unsupportedNode(node);
+          new Query.Sample.Length(tree.location(node), length(node.child(1).getText()));
+      default -> throw tree.unsupportedNode(node);
     };
   }
 
@@ -538,7 +538,7 @@ final class QueryReader {
     double percent = Double.parseDouble(node.getText());
     if (!(percent >= 0 && percent <= 100)) {
       throw HiveErrors.semantic(
-          "Line " + text.location(node) + " Sampling percentage should be between 0 and 100");
+          "Line " + tree.location(node) + " Sampling percentage should be between 0 and 100");
     }
     return percent;
   }
@@ -547,7 +547,7 @@ final class QueryReader {
     try {
       return Long.parseLong(node.getText());
     } catch (NumberFormatException e) {
-      throw text.notSupported(node, "TABLESAMPLE with '" + node.getText() + "'");
+      throw tree.notSupported(node, "TABLESAMPLE with '" + node.getText() + "'");
     }
   }
 
@@ -556,18 +556,18 @@ final class QueryReader {
    * with the alias NATURAL; such an alias is refused.
    */
   private Identifier alias(ASTNode node) {
-    Identifier alias = text.identifier(node);
-    if (alias.name().equals("natural") && !text.source(alias.location()).startsWith("`")) {
-      throw text.notSupported(node, "NATURAL JOIN. Name the columns with USING or ON");
+    Identifier alias = tree.identifier(node);
+    if (alias.name().equals("natural") && !tree.source(alias.location()).startsWith("`")) {
+      throw tree.notSupported(node, "NATURAL JOIN. Name the columns with USING or ON");
     }
     return alias;
   }
 
   private Relation derived(ASTNode node) {
     if (node.getChildCount() < 2) {
-      throw text.notSupported(node, "a derived table without alias");
+      throw tree.notSupported(node, "a derived table without alias");
     }
-    return new Relation.Derived(text.location(node), query(node.child(0)), alias(node.child(1)));
+    return new Relation.Derived(tree.location(node), query(node.child(0)), alias(node.child(1)));
   }
 
   /** Reads a left-deep tree of joins in a loop. */
@@ -592,11 +592,11 @@ final class QueryReader {
     for (ASTNode join : spine) {
       JoinType type = joinType(join);
       if (type == null) {
-        throw text.unsupportedNode(join);
+        throw tree.unsupportedNode(join);
       }
       left =
           new Relation.Join(
-              text.location(join), type, left, relation(join.child(1)), condition(join));
+              tree.location(join), type, left, relation(join.child(1)), condition(join));
     }
     return left;
   }
@@ -618,11 +618,11 @@ final class QueryReader {
       return new JoinCondition.None();
     }
     if (node.getChildCount() > 3) {
-      throw text.unsupportedNode(node);
+      throw tree.unsupportedNode(node);
     }
     ASTNode condition = node.child(2);
     return condition.getType() == HiveParser.TOK_TABCOLNAME
-        ? new JoinCondition.Using(text.identifiers(condition))
+        ? new JoinCondition.Using(tree.identifiers(condition))
         : new JoinCondition.On(expressions.expression(condition));
   }
 }

@@ -16,11 +16,11 @@ import java.util.Optional;
 
 /** Reads UPDATE, DELETE and MERGE. */
 final class RowChangeReader {
-  private final TreeReader text;
+  private final TreeReader tree;
   private final QueryReader queries;
 
-  RowChangeReader(TreeReader text, QueryReader queries) {
-    this.text = text;
+  RowChangeReader(TreeReader tree, QueryReader queries) {
+    this.tree = tree;
     this.queries = queries;
   }
 
@@ -33,7 +33,7 @@ final class RowChangeReader {
   }
 
   private Relation.TableReference table(ASTNode name) {
-    return new Relation.TableReference(text.tableName(name), Optional.empty(), Optional.empty());
+    return new Relation.TableReference(tree.tableName(name), Optional.empty(), Optional.empty());
   }
 
   private Optional<SqlExpression> where(ASTNode node, int position) {
@@ -51,29 +51,29 @@ final class RowChangeReader {
     for (ASTNode assignment : children(set)) {
       assignments.add(
           new Assignment(
-              text.identifier(assignment.child(0).child(0)), expression(assignment.child(1))));
+              tree.identifier(assignment.child(0).child(0)), expression(assignment.child(1))));
     }
     return assignments;
   }
 
   /** Reads TOK_MERGE, whose children are the target, the source, the condition and the clauses. */
   RowChange merge(ASTNode node) {
-    ASTNode named = node.child(0);
+    ASTNode targetNode = node.child(0);
     Relation.TableReference target =
         new Relation.TableReference(
-            text.tableName(named.child(0)),
+            tree.tableName(targetNode.child(0)),
             Optional.empty(),
-            named.getChildCount() > 1
-                ? Optional.of(text.identifier(named.child(1)))
+            targetNode.getChildCount() > 1
+                ? Optional.of(tree.identifier(targetNode.child(1)))
                 : Optional.empty());
     List<Matched> matched = new ArrayList<>();
     Optional<NotMatched> notMatched = Optional.empty();
     for (ASTNode clause : children(node).subList(3, node.getChildCount())) {
       switch (clause.getType()) {
-        case HiveParser.QUERY_HINT -> QueryHints.check(text, clause);
+        case HiveParser.QUERY_HINT -> QueryHints.check(tree, clause);
         case HiveParser.TOK_MATCHED -> matched.add(matched(clause));
         case HiveParser.TOK_NOT_MATCHED -> notMatched = Optional.of(notMatched(clause));
-        default -> throw text.unsupportedNode(clause);
+        default -> throw tree.unsupportedNode(clause);
       }
     }
     return new RowChange.Merge(
@@ -92,12 +92,12 @@ final class RowChangeReader {
     ASTNode insert = clause.child(0);
     ASTNode row = insert.child(insert.getChildCount() - 1);
     if (row.getType() != HiveParser.TOK_FUNCTION) {
-      throw text.unsupportedNode(row);
+      throw tree.unsupportedNode(row);
     }
     return new NotMatched(
-        text.location(clause),
+        tree.location(clause),
         condition(clause),
-        insert.getChildCount() > 1 ? text.identifiers(insert.child(0)) : List.of(),
+        insert.getChildCount() > 1 ? tree.identifiers(insert.child(0)) : List.of(),
         queries.expressions().expressions(children(row).subList(1, row.getChildCount())));
   }
 

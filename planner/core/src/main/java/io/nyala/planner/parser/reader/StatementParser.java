@@ -95,7 +95,7 @@ public final class StatementParser {
           "the text contains " + statements.size() + " statements. Send them one at a time");
     }
     String statement = statements.get(0);
-    return parseOwnStatement(skipComments(statement), settings)
+    return parseOutsideHiveGrammar(skipComments(statement), settings)
         .orElseGet(() -> parseWithHiveGrammar(statement, settings));
   }
 
@@ -106,9 +106,9 @@ public final class StatementParser {
       TreeReader tree = new TreeReader(parsed, text);
       return new StatementReader(tree).queries().expressions().expression(parsed.tree());
     } catch (GrammarException e) {
-      throw translate(e);
+      throw toNyalaException(e);
     } catch (StackOverflowError e) {
-      throw nestedTooDeeply(e);
+      throw nestedTooDeeplyError(e);
     }
   }
 
@@ -130,9 +130,9 @@ public final class StatementParser {
           ? statement
           : parseWithHiveGrammar(text, settings.withNullsLast());
     } catch (GrammarException e) {
-      throw translate(e);
+      throw toNyalaException(e);
     } catch (StackOverflowError e) {
-      throw nestedTooDeeply(e);
+      throw nestedTooDeeplyError(e);
     }
   }
 
@@ -146,8 +146,8 @@ public final class StatementParser {
    * Parses statements that Hive's grammar lacks: commands of Hive's clients and Nyala's own
    * statements.
    */
-  private Optional<Statement> parseOwnStatement(String written, ParseSettings settings) {
-    String text = ScriptSplitter.withoutLineComments(written);
+  private Optional<Statement> parseOutsideHiveGrammar(String originalText, ParseSettings settings) {
+    String text = ScriptSplitter.withoutLineComments(originalText);
     Matcher set = SET.matcher(text);
     if (set.matches() && !isSetRole(set.group(1))) {
       return Optional.of(parseSet(set.group(1)));
@@ -170,7 +170,7 @@ public final class StatementParser {
       throw TreeReader.notSupported(
           Location.NONE, "DFS, because the server runs no commands. Use the command hdfs dfs");
     }
-    Matcher explain = EXPLAIN.matcher(written);
+    Matcher explain = EXPLAIN.matcher(originalText);
     if (explain.matches()) {
       ExplainKind kind =
           switch (explain.group(1).toLowerCase(Locale.ROOT)) {
@@ -266,14 +266,14 @@ public final class StatementParser {
     return text.substring(i);
   }
 
-  private static NyalaException translate(GrammarException e) {
+  private static NyalaException toNyalaException(GrammarException e) {
     return switch (e.reason()) {
       case SYNTAX -> HiveErrors.parse(e.getMessage(), e);
       case TOO_LARGE -> new NyalaException(ErrorCode.STATEMENT_TOO_LARGE, e.getMessage(), e);
     };
   }
 
-  private static NyalaException nestedTooDeeply(StackOverflowError e) {
+  private static NyalaException nestedTooDeeplyError(StackOverflowError e) {
     return new NyalaException(
         ErrorCode.STATEMENT_TOO_LARGE,
         "The statement is nested too deep; simplify it or use a list instead of nested expressions",

@@ -29,18 +29,18 @@ final class StatementReader {
   /** Limit on the output of EXPLAIN AST in characters. */
   private static final int MAX_AST_CHARACTERS = 8_000_000;
 
-  private final TreeReader text;
+  private final TreeReader tree;
   private final QueryReader queries;
   private final DefinitionReader definitions;
   private final AlterReader alterations;
   private final InspectionReader inspections;
 
-  StatementReader(TreeReader text) {
-    this.text = text;
-    this.queries = new QueryReader(text);
-    this.definitions = new DefinitionReader(text, queries);
-    this.alterations = new AlterReader(text, queries, definitions);
-    this.inspections = new InspectionReader(text, queries, definitions);
+  StatementReader(TreeReader tree) {
+    this.tree = tree;
+    this.queries = new QueryReader(tree);
+    this.definitions = new DefinitionReader(tree, queries);
+    this.alterations = new AlterReader(tree, queries, definitions);
+    this.inspections = new InspectionReader(tree, queries, definitions);
   }
 
   QueryReader queries() {
@@ -52,7 +52,7 @@ final class StatementReader {
     if (inspection != null) {
       return inspection;
     }
-    AccessStatement access = new AccessReader(text).read(node);
+    AccessStatement access = new AccessReader(tree).read(node);
     if (access != null) {
       return access;
     }
@@ -61,17 +61,17 @@ final class StatementReader {
       case HiveParser.TOK_EXPLAIN -> explain(node);
       case HiveParser.TOK_CREATEDATABASE -> definitions.createDatabase(node);
       case HiveParser.TOK_DROPDATABASE -> definitions.dropDatabase(node);
-      case HiveParser.TOK_CREATETABLE -> new TableDefinitionReader(text, queries).read(node);
+      case HiveParser.TOK_CREATETABLE -> new TableDefinitionReader(tree, queries).read(node);
       case HiveParser.TOK_DROPTABLE -> definitions.dropTable(node);
       case HiveParser.TOK_CREATEVIEW -> definitions.createView(node);
       case HiveParser.TOK_DROPVIEW -> definitions.dropView(node);
       case HiveParser.TOK_CREATE_MATERIALIZED_VIEW ->
-          new MaterializedViewReader(text, queries).create(node);
+          new MaterializedViewReader(tree, queries).create(node);
       case HiveParser.TOK_ALTER_MATERIALIZED_VIEW_REBUILD,
           HiveParser.TOK_ALTER_MATERIALIZED_VIEW_REWRITE ->
-          new MaterializedViewReader(text, queries).alter(node);
+          new MaterializedViewReader(tree, queries).alter(node);
       case HiveParser.TOK_DROP_MATERIALIZED_VIEW ->
-          new MaterializedViewReader(text, queries).drop(node);
+          new MaterializedViewReader(tree, queries).drop(node);
       case HiveParser.TOK_SHOWMATERIALIZEDVIEWS -> inspections.showMaterializedViews(node);
       case HiveParser.TOK_ALTERTABLE -> alterations.table(node);
       case HiveParser.TOK_ALTERVIEW -> alterations.view(node);
@@ -82,23 +82,23 @@ final class StatementReader {
           alterations.database(node);
       case HiveParser.TOK_LOAD -> load(node);
       case HiveParser.TOK_TRUNCATETABLE -> definitions.truncate(node);
-      case HiveParser.TOK_CREATEFUNCTION -> FunctionDefinitionReader.create(text, node);
-      case HiveParser.TOK_DROPFUNCTION -> FunctionDefinitionReader.drop(text, node);
-      case HiveParser.TOK_CREATEMACRO -> FunctionDefinitionReader.createMacro(text, queries, node);
+      case HiveParser.TOK_CREATEFUNCTION -> FunctionDefinitionReader.create(tree, node);
+      case HiveParser.TOK_DROPFUNCTION -> FunctionDefinitionReader.drop(tree, node);
+      case HiveParser.TOK_CREATEMACRO -> FunctionDefinitionReader.createMacro(tree, queries, node);
       case HiveParser.TOK_DROPMACRO -> FunctionDefinitionReader.dropMacro(node);
-      case HiveParser.TOK_KILL_QUERY -> new SessionStatement.KillQuery(text.string(node.child(0)));
+      case HiveParser.TOK_KILL_QUERY -> new SessionStatement.KillQuery(tree.string(node.child(0)));
       case HiveParser.TOK_ABORT_TRANSACTIONS -> abortTransactions(node);
-      case HiveParser.TOK_PREPARE -> PreparedReader.prepare(text, node);
-      case HiveParser.TOK_EXECUTE -> PreparedReader.execute(text, node);
+      case HiveParser.TOK_PREPARE -> PreparedReader.prepare(tree, node);
+      case HiveParser.TOK_EXECUTE -> PreparedReader.execute(tree, node);
       case HiveParser.TOK_RELOADFUNCTIONS -> new DefinitionStatement.ReloadFunctions();
       case HiveParser.TOK_MSCK -> definitions.repair(node);
       case HiveParser.TOK_ANALYZE -> definitions.analyze(node);
       case HiveParser.TOK_SWITCHDATABASE ->
-          new SessionStatement.UseDatabase(text.identifier(node.child(0)));
-      case HiveParser.TOK_UPDATE_TABLE -> new RowChangeReader(text, queries).update(node);
-      case HiveParser.TOK_DELETE_FROM -> new RowChangeReader(text, queries).delete(node);
-      case HiveParser.TOK_MERGE -> new RowChangeReader(text, queries).merge(node);
-      default -> throw text.notSupported(node, "the statement " + statementName(node));
+          new SessionStatement.UseDatabase(tree.identifier(node.child(0)));
+      case HiveParser.TOK_UPDATE_TABLE -> new RowChangeReader(tree, queries).update(node);
+      case HiveParser.TOK_DELETE_FROM -> new RowChangeReader(tree, queries).delete(node);
+      case HiveParser.TOK_MERGE -> new RowChangeReader(tree, queries).merge(node);
+      default -> throw tree.notSupported(node, "the statement " + statementName(node));
     };
   }
 
@@ -119,7 +119,7 @@ final class StatementReader {
    * Returns the first words of the text, which identify the statement better than the tree does.
    */
   private String statementName(ASTNode node) {
-    String[] words = text.source(text.location(node)).strip().split("\\s+", 4);
+    String[] words = tree.source(tree.location(node)).strip().split("\\s+", 4);
     StringBuilder name = new StringBuilder();
     for (int i = 0; i < Math.min(words.length, 3) && words[i].matches("\\w+"); i++) {
       name.append(i == 0 ? "" : " ").append(words[i]);
@@ -131,10 +131,10 @@ final class StatementReader {
     List<ASTNode> inserts = queries.inserts(node);
     if (inserts.size() == 1) {
       ASTNode target = inserts.get(0).child(0).child(0);
-      boolean forClient =
+      boolean returnsRowsToClient =
           target.getType() == HiveParser.TOK_DIR
               && target.child(0).getType() == HiveParser.TOK_TMP_FILE;
-      return forClient
+      return returnsRowsToClient
           ? new Statement.QueryStatement(queries.rows(node))
           : insert(node, inserts.get(0));
     }
@@ -148,20 +148,20 @@ final class StatementReader {
       return directory(node, insert, target);
     }
     if (target.getType() != HiveParser.TOK_TAB) {
-      throw text.unsupportedNode(destination);
+      throw tree.unsupportedNode(destination);
     }
     boolean ifNotExists = false;
     List<Identifier> columns = List.of();
     for (ASTNode child : children(destination).subList(1, destination.getChildCount())) {
       switch (child.getType()) {
         case HiveParser.TOK_IFNOTEXISTS -> ifNotExists = true;
-        case HiveParser.TOK_TABCOLNAME -> columns = text.identifiers(child);
-        default -> throw text.unsupportedNode(child);
+        case HiveParser.TOK_TABCOLNAME -> columns = tree.identifiers(child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
     List<PartitionKey> partition =
         target.getChildCount() > 1 ? definitions.partitionKeys(target.child(1)) : List.of();
-    QualifiedName table = text.tableName(target.child(0));
+    QualifiedName table = tree.tableName(target.child(0));
     return new Statement.Insert(
         table.location(),
         table,
@@ -174,20 +174,20 @@ final class StatementReader {
 
   private Statement.InsertDirectory directory(ASTNode node, ASTNode insert, ASTNode target) {
     if (target.child(0).getType() == HiveParser.TOK_TMP_FILE) {
-      throw text.notSupported(
+      throw tree.notSupported(
           insert, "a SELECT that shares its FROM clause with another SELECT or INSERT");
     }
     List<ASTNode> clauses = children(target).subList(1, target.getChildCount());
     if (clauses.stream().anyMatch(clause -> clause.getType() == HiveParser.KW_LOCAL)) {
-      throw text.notSupported(
+      throw tree.notSupported(
           insert,
           "INSERT OVERWRITE LOCAL DIRECTORY, because the server writes no local files. Use a"
               + " directory in HDFS");
     }
     return new Statement.InsertDirectory(
-        text.location(target.child(0)),
-        text.string(target.child(0)),
-        new TableDefinitionReader(text, queries).storage(clauses),
+        tree.location(target.child(0)),
+        tree.string(target.child(0)),
+        new TableDefinitionReader(tree, queries).storage(clauses),
         queries.rows(node, insert));
   }
 
@@ -197,7 +197,7 @@ final class StatementReader {
     for (ASTNode option : children(node).subList(2, node.getChildCount())) {
       switch (option.getType()) {
         case HiveParser.KW_LOCAL ->
-            throw text.notSupported(
+            throw tree.notSupported(
                 node,
                 "LOAD DATA LOCAL, because the server reads no local files. Copy the files to HDFS"
                     + " and leave out LOCAL");
@@ -207,18 +207,18 @@ final class StatementReader {
                 Optional.of(
                     new DefinitionStatement.StorageClause(
                         Optional.empty(),
-                        Optional.of(text.string(option.child(0))),
+                        Optional.of(tree.string(option.child(0))),
                         Optional.empty(),
-                        Optional.of(text.string(option.child(1))),
+                        Optional.of(tree.string(option.child(1))),
                         Map.of()));
-        default -> throw text.unsupportedNode(option);
+        default -> throw tree.unsupportedNode(option);
       }
     }
     ASTNode target = node.child(1);
     return new Statement.LoadData(
-        text.location(node.child(0)),
-        text.string(node.child(0)),
-        text.tableName(target.child(0)),
+        tree.location(node.child(0)),
+        tree.string(node.child(0)),
+        tree.tableName(target.child(0)),
         overwrite,
         target.getChildCount() > 1 ? definitions.partitionKeys(target.child(1)) : List.of(),
         format);
@@ -226,7 +226,7 @@ final class StatementReader {
 
   private Statement explain(ASTNode node) {
     if (node.getChildCount() > 1 && node.child(1).getType() == HiveParser.KW_AST) {
-      return tree(node.child(0));
+      return explainAst(node.child(0));
     }
     Statement explained = statement(node.child(0));
     ExplainKind kind = ExplainKind.ALL;
@@ -253,7 +253,7 @@ final class StatementReader {
                 HiveParser.TOK_EXPRESSION,
                 HiveParser.TOK_DETAIL ->
                 kind; // options of VECTORIZATION: they all show the same level of detail
-            default -> throw text.notSupported(option, "EXPLAIN " + option.getText());
+            default -> throw tree.notSupported(option, "EXPLAIN " + option.getText());
           };
     }
     return explain(kind, explained);
@@ -264,12 +264,12 @@ final class StatementReader {
    * operator chain is as deep as the chain is long, so the indentation grows with the square of the
    * text's length.
    */
-  private static Statement tree(ASTNode root) {
+  private static Statement explainAst(ASTNode root) {
     List<String> lines = new ArrayList<>(List.of("ABSTRACT SYNTAX TREE:", "  "));
-    Deque<Map.Entry<Integer, ASTNode>> open = new ArrayDeque<>(List.of(Map.entry(0, root)));
+    Deque<Map.Entry<Integer, ASTNode>> pendingNodes = new ArrayDeque<>(List.of(Map.entry(0, root)));
     long characters = 0;
-    while (!open.isEmpty()) {
-      Map.Entry<Integer, ASTNode> next = open.pop();
+    while (!pendingNodes.isEmpty()) {
+      Map.Entry<Integer, ASTNode> next = pendingNodes.pop();
       String node = next.getValue().getText();
       characters += 3L * next.getKey() + node.length();
       if (characters > MAX_AST_CHARACTERS) {
@@ -281,7 +281,7 @@ final class StatementReader {
       }
       lines.add("   ".repeat(next.getKey()) + node);
       for (int i = next.getValue().getChildCount() - 1; i >= 0; i--) {
-        open.push(Map.entry(next.getKey() + 1, next.getValue().child(i)));
+        pendingNodes.push(Map.entry(next.getKey() + 1, next.getValue().child(i)));
       }
     }
     lines.add("");

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * collects the clauses in its fields.
  */
 final class TableDefinitionReader {
-  private final TreeReader text;
+  private final TreeReader tree;
   private final TypeReader types;
   private final QueryReader queries;
 
@@ -55,9 +55,9 @@ final class TableDefinitionReader {
   private @Nullable ASTNode query;
   private @Nullable QualifiedName source;
 
-  TableDefinitionReader(TreeReader text, QueryReader queries) {
-    this.text = text;
-    this.types = new TypeReader(text);
+  TableDefinitionReader(TreeReader tree, QueryReader queries) {
+    this.tree = tree;
+    this.types = new TypeReader(tree);
     this.queries = queries;
   }
 
@@ -67,7 +67,7 @@ final class TableDefinitionReader {
     }
     CreateTable table =
         new CreateTable(
-            text.tableName(node.child(0)),
+            tree.tableName(node.child(0)),
             temporary,
             external,
             ifNotExists,
@@ -86,12 +86,12 @@ final class TableDefinitionReader {
     }
     if (query == null) {
       if (!partitionNames.isEmpty()) {
-        throw text.notSupported(node, "PARTITIONED BY names without types outside CREATE TABLE AS");
+        throw tree.notSupported(node, "PARTITIONED BY names without types outside CREATE TABLE AS");
       }
       return table;
     }
     if (!columns.isEmpty() || !partitionColumns.isEmpty() || !constraints.isEmpty()) {
-      throw text.notSupported(node, "a column list in CREATE TABLE AS");
+      throw tree.notSupported(node, "a column list in CREATE TABLE AS");
     }
     return new DefinitionStatement.CreateTableAsSelect(table, partitionNames, queries.query(query));
   }
@@ -104,7 +104,7 @@ final class TableDefinitionReader {
 
   private DefinitionStatement createTableLike(ASTNode node, CreateTable table, QualifiedName like) {
     if (inputFormat.isPresent() || serde.isPresent() || !serdeProperties.isEmpty()) {
-      throw text.notSupported(node, "ROW FORMAT and INPUTFORMAT in CREATE TABLE LIKE");
+      throw tree.notSupported(node, "ROW FORMAT and INPUTFORMAT in CREATE TABLE LIKE");
     }
     return new DefinitionStatement.CreateTableLike(
         table.name(),
@@ -125,7 +125,7 @@ final class TableDefinitionReader {
       case HiveParser.TOK_TABCOLLIST -> columns = columns(node);
       case HiveParser.TOK_TABLEPARTCOLS ->
           partitionColumns = partitionColumns(unwrapColumnList(node));
-      case HiveParser.TOK_TABLEPARTCOLNAMES -> partitionNames = text.identifiers(node);
+      case HiveParser.TOK_TABLEPARTCOLNAMES -> partitionNames = tree.identifiers(node);
       case HiveParser.TOK_ALTERTABLE_BUCKETS -> buckets = Optional.of(buckets(node));
       case HiveParser.TOK_TABLEROWFORMAT -> readRowFormat(node.child(0));
       case HiveParser.TOK_TABLESERIALIZER -> readSerde(node.child(0));
@@ -133,31 +133,31 @@ final class TableDefinitionReader {
           fileFormat = Optional.of(node.child(0).getText().toUpperCase(Locale.ROOT));
       case HiveParser.TOK_TABLEFILEFORMAT -> {
         if (node.getChildCount() != 2) {
-          throw text.notSupported(node, "INPUTDRIVER and OUTPUTDRIVER");
+          throw tree.notSupported(node, "INPUTDRIVER and OUTPUTDRIVER");
         }
-        inputFormat = Optional.of(text.string(node.child(0)));
-        outputFormat = Optional.of(text.string(node.child(1)));
+        inputFormat = Optional.of(tree.string(node.child(0)));
+        outputFormat = Optional.of(tree.string(node.child(1)));
       }
-      case HiveParser.TOK_TABLECOMMENT -> comment = Optional.of(text.string(node.child(0)));
-      case HiveParser.TOK_TABLELOCATION -> location = Optional.of(text.string(node.child(0)));
-      case HiveParser.TOK_TABLEPROPERTIES -> properties = text.properties(node);
+      case HiveParser.TOK_TABLECOMMENT -> comment = Optional.of(tree.string(node.child(0)));
+      case HiveParser.TOK_TABLELOCATION -> location = Optional.of(tree.string(node.child(0)));
+      case HiveParser.TOK_TABLEPROPERTIES -> properties = tree.properties(node);
       case HiveParser.TOK_QUERY -> query = node;
       case HiveParser.TOK_LIKETABLE -> {
         // only CREATE TABLE … LIKE has a child here; without the clause the grammar adds an empty
         // node
         if (node.getChildCount() > 0) {
-          source = text.tableName(node.child(0));
+          source = tree.tableName(node.child(0));
         }
       }
       case HiveParser.KW_TEMPORARY -> temporary = true;
       case HiveParser.KW_TRANSACTIONAL -> keyword = TableKeyword.TRANSACTIONAL;
       case HiveParser.KW_MANAGED -> keyword = TableKeyword.MANAGED;
       case HiveParser.TOK_STORAGEHANDLER ->
-          throw text.notSupported(node, "STORED BY (storage handlers)");
+          throw tree.notSupported(node, "STORED BY (storage handlers)");
       case HiveParser.TOK_TABLESKEWED -> skew = Optional.of(skew(node));
       case HiveParser.TOK_TABLEPARTCOLSBYSPEC ->
-          throw text.notSupported(node, "PARTITIONED BY SPEC");
-      default -> throw text.unsupportedNode(node);
+          throw tree.notSupported(node, "PARTITIONED BY SPEC");
+      default -> throw tree.unsupportedNode(node);
     }
   }
 
@@ -168,9 +168,9 @@ final class TableDefinitionReader {
   }
 
   private List<ColumnDefinition> partitionColumns(ASTNode list) {
-    int before = constraints.size();
+    int constraintCountBefore = constraints.size();
     List<ColumnDefinition> definitions = columns(list);
-    if (constraints.size() > before) {
+    if (constraints.size() > constraintCountBefore) {
       throw HiveErrors.semantic(
           ErrorCode.INVALID_CONSTRAINT,
           "Invalid Constraint syntax NOT NULL,DEFAULT and CHECK Constraints are not allowed"
@@ -183,13 +183,13 @@ final class TableDefinitionReader {
   List<ColumnDefinition> columnsWithoutConstraints(ASTNode list) {
     List<ColumnDefinition> definitions = columns(list);
     if (!constraints.isEmpty()) {
-      throw text.notSupported(list, "constraints in ADD and REPLACE COLUMNS");
+      throw tree.notSupported(list, "constraints in ADD and REPLACE COLUMNS");
     }
     return definitions;
   }
 
   private List<ColumnDefinition> columns(ASTNode list) {
-    ConstraintReader constraintReader = new ConstraintReader(text);
+    ConstraintReader constraintReader = new ConstraintReader(tree);
     List<ColumnDefinition> definitions = new ArrayList<>();
     for (ASTNode child : children(list)) {
       if (ConstraintReader.isConstraint(child)) {
@@ -197,17 +197,17 @@ final class TableDefinitionReader {
         continue;
       }
       if (child.getType() != HiveParser.TOK_TABCOL) {
-        throw text.unsupportedNode(child);
+        throw tree.unsupportedNode(child);
       }
-      Identifier name = text.identifier(child.child(0));
+      Identifier name = tree.identifier(child.child(0));
       Optional<String> columnComment = Optional.empty();
       for (ASTNode extra : children(child).subList(2, child.getChildCount())) {
         if (extra.getType() == HiveParser.StringLiteral) {
-          columnComment = Optional.of(text.string(extra));
+          columnComment = Optional.of(tree.string(extra));
         } else if (ConstraintReader.isConstraint(extra)) {
           constraints.add(constraintReader.readColumnConstraint(name, extra));
         } else {
-          throw text.unsupportedNode(extra);
+          throw tree.unsupportedNode(extra);
         }
       }
       definitions.add(new ColumnDefinition(name, types.type(child.child(1)), columnComment));
@@ -218,16 +218,16 @@ final class TableDefinitionReader {
   /** Reads TOK_TABLESKEWED (columns, values). */
   AlterStatement.SetSkew skew(ASTNode skewed) {
     List<List<String>> values = new ArrayList<>();
-    ASTNode given = skewed.child(1);
-    if (given.getType() == HiveParser.TOK_TABCOLVALUE) {
-      children(given).forEach(value -> values.add(List.of(skewedValue(value))));
+    ASTNode valuesNode = skewed.child(1);
+    if (valuesNode.getType() == HiveParser.TOK_TABCOLVALUE) {
+      children(valuesNode).forEach(value -> values.add(List.of(skewedValue(value))));
     } else {
-      for (ASTNode pair : children(given)) {
+      for (ASTNode pair : children(valuesNode)) {
         values.add(children(pair.child(0)).stream().map(this::skewedValue).toList());
       }
     }
     return new AlterStatement.SetSkew(
-        text.identifiers(skewed.child(0)), values, skewed.getChildCount() > 2);
+        tree.identifiers(skewed.child(0)), values, skewed.getChildCount() > 2);
   }
 
   /**
@@ -237,19 +237,19 @@ final class TableDefinitionReader {
   Map<List<String>, String> skewedLocations(ASTNode list) {
     Map<List<String>, String> locations = new LinkedHashMap<>();
     for (ASTNode entry : children(list)) {
-      ASTNode given = entry.child(0);
+      ASTNode valuesNode = entry.child(0);
       List<String> values =
-          given.getType() == HiveParser.TOK_TABCOLVALUES
-              ? children(given.child(0)).stream().map(this::skewedValue).toList()
-              : List.of(skewedValue(given));
-      locations.put(values, text.string(entry.child(1)));
+          valuesNode.getType() == HiveParser.TOK_TABCOLVALUES
+              ? children(valuesNode.child(0)).stream().map(this::skewedValue).toList()
+              : List.of(skewedValue(valuesNode));
+      locations.put(values, tree.string(entry.child(1)));
     }
     return locations;
   }
 
   private String skewedValue(ASTNode node) {
     return node.getType() == HiveParser.StringLiteral
-        ? text.string(node)
+        ? tree.string(node)
         : node.getText().toLowerCase(Locale.ROOT);
   }
 
@@ -261,7 +261,7 @@ final class TableDefinitionReader {
       for (ASTNode item : children(node.child(1))) {
         sortColumns.add(
             new SortColumn(
-                text.identifier(item.child(0).child(0)),
+                tree.identifier(item.child(0).child(0)),
                 item.getType() == HiveParser.TOK_TABSORTCOLNAMEDESC));
       }
     }
@@ -274,31 +274,31 @@ final class TableDefinitionReader {
     if (count < 1) {
       throw HiveErrors.semantic(
           "Line "
-              + text.location(last)
+              + tree.location(last)
               + " The number of buckets must be a positive whole number '"
               + last.getText()
               + "'");
     }
-    return new BucketDefinition(text.identifiers(node.child(0)), sortColumns, count);
+    return new BucketDefinition(tree.identifiers(node.child(0)), sortColumns, count);
   }
 
   private void readSerde(ASTNode node) {
-    serde = Optional.of(text.string(node.child(0)));
+    serde = Optional.of(tree.string(node.child(0)));
     if (node.getChildCount() > 1) {
-      serdeProperties.putAll(text.properties(node.child(1)));
+      serdeProperties.putAll(tree.properties(node.child(1)));
     }
   }
 
   /** Reads ROW FORMAT DELIMITED. The properties have the keys that LazySimpleSerDe reads. */
   private void readRowFormat(ASTNode node) {
     for (ASTNode child : children(node)) {
-      String value = text.string(child.child(0));
+      String value = tree.string(child.child(0));
       switch (child.getType()) {
         case HiveParser.TOK_TABLEROWFORMATFIELD -> {
           serdeProperties.put("field.delim", value);
           serdeProperties.put("serialization.format", value);
           if (child.getChildCount() > 1) {
-            serdeProperties.put("escape.delim", text.string(child.child(1)));
+            serdeProperties.put("escape.delim", tree.string(child.child(1)));
           }
         }
         case HiveParser.TOK_TABLEROWFORMATCOLLITEMS ->
@@ -306,13 +306,13 @@ final class TableDefinitionReader {
         case HiveParser.TOK_TABLEROWFORMATMAPKEYS -> serdeProperties.put("mapkey.delim", value);
         case HiveParser.TOK_TABLEROWFORMATLINES -> {
           if (!value.equals("\n") && !value.equals("10")) {
-            throw text.notSupported(child, "LINES TERMINATED BY a character other than '\\n'");
+            throw tree.notSupported(child, "LINES TERMINATED BY a character other than '\\n'");
           }
           serdeProperties.put("line.delim", value);
         }
         case HiveParser.TOK_TABLEROWFORMATNULL ->
             serdeProperties.put("serialization.null.format", value);
-        default -> throw text.unsupportedNode(child);
+        default -> throw tree.unsupportedNode(child);
       }
     }
   }

@@ -56,20 +56,20 @@ final class TreeReader {
    * branch, so the result is cached for all visited nodes.
    */
   private Location syntheticNodeStart(ASTNode node) {
-    List<ASTNode> passed = new ArrayList<>();
+    List<ASTNode> visitedNodes = new ArrayList<>();
     ASTNode current = node;
     while (!syntheticNodeStarts.containsKey(current)
         && isSynthetic(current)
         && current.getChildCount() > 0) {
-      passed.add(current);
+      visitedNodes.add(current);
       current = current.child(0);
     }
-    Location known = syntheticNodeStarts.get(current);
+    Location cachedStart = syntheticNodeStarts.get(current);
     Location start =
-        known != null
-            ? known
+        cachedStart != null
+            ? cachedStart
             : new Location(current.getLine(), current.getCharPositionInLine(), -1, -1);
-    passed.forEach(each -> syntheticNodeStarts.put(each, start));
+    visitedNodes.forEach(each -> syntheticNodeStarts.put(each, start));
     return start;
   }
 
@@ -151,13 +151,13 @@ final class TreeReader {
     return children;
   }
 
-  NyalaException notSupported(ASTNode node, String what) {
-    return notSupported(location(node), what);
+  NyalaException notSupported(ASTNode node, String feature) {
+    return notSupported(location(node), feature);
   }
 
-  static NyalaException notSupported(Location location, String what) {
+  static NyalaException notSupported(Location location, String feature) {
     String where = location.line() > 0 ? "Line " + location + " " : "";
-    return HiveErrors.semantic(ErrorCode.NOT_SUPPORTED, where + "Not supported: " + what);
+    return HiveErrors.semantic(ErrorCode.NOT_SUPPORTED, where + "Not supported: " + feature);
   }
 
   /**

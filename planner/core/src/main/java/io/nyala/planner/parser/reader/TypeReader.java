@@ -15,10 +15,10 @@ import java.util.function.IntFunction;
 
 /** Reads type names. */
 final class TypeReader {
-  private final TreeReader text;
+  private final TreeReader tree;
 
-  TypeReader(TreeReader text) {
-    this.text = text;
+  TypeReader(TreeReader tree) {
+    this.tree = tree;
   }
 
   /** Returns whether a node is a type. This distinguishes CAST from a function call. */
@@ -75,8 +75,8 @@ final class TypeReader {
       case HiveParser.TOK_STRUCT -> struct(node);
       case HiveParser.TOK_UNIONTYPE -> union(node);
       default ->
-          throw text.notSupported(
-              node, "the type '" + text.source(text.location(node)).strip() + "'");
+          throw tree.notSupported(
+              node, "the type '" + tree.source(tree.location(node)).strip() + "'");
     };
   }
 
@@ -88,7 +88,7 @@ final class TypeReader {
     try {
       return new DataType.StructType(fields);
     } catch (IllegalArgumentException e) {
-      throw invalid(node, "The fields of a STRUCT must have different names", e);
+      throw invalidTypeError(node, "The fields of a STRUCT must have different names", e);
     }
   }
 
@@ -98,7 +98,7 @@ final class TypeReader {
     try {
       return new DataType.UnionType(members);
     } catch (IllegalArgumentException e) {
-      throw invalid(node, "A UNIONTYPE has 1 to 127 members", e);
+      throw invalidTypeError(node, "A UNIONTYPE has 1 to 127 members", e);
     }
   }
 
@@ -108,7 +108,8 @@ final class TypeReader {
     try {
       return new DataType.DecimalType(precision, scale);
     } catch (IllegalArgumentException e) {
-      throw invalid(node, "Decimal precision must be 1 to 38 and scale 0 to the precision", e);
+      throw invalidTypeError(
+          node, "Decimal precision must be 1 to 38 and scale 0 to the precision", e);
     }
   }
 
@@ -116,7 +117,8 @@ final class TypeReader {
     try {
       return type.apply(number(node.child(0)));
     } catch (IllegalArgumentException e) {
-      throw invalid(node, "Length must be 1 to 255 for CHAR and 1 to 65535 for VARCHAR", e);
+      throw invalidTypeError(
+          node, "Length must be 1 to 255 for CHAR and 1 to 65535 for VARCHAR", e);
     }
   }
 
@@ -128,11 +130,11 @@ final class TypeReader {
     }
   }
 
-  private NyalaException invalid(ASTNode node, String rule, Exception cause) {
-    Location location = text.location(node);
+  private NyalaException invalidTypeError(ASTNode node, String message, Exception cause) {
+    Location location = tree.location(node);
     return HiveErrors.semantic(
         ErrorCode.SEMANTIC_ERROR,
-        "Line " + location + " " + rule + " '" + text.source(location) + "'",
+        "Line " + location + " " + message + " '" + tree.source(location) + "'",
         cause);
   }
 }
