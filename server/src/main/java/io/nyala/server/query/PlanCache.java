@@ -133,7 +133,7 @@ final class PlanCache {
    * have changed without any change in the catalog.
    */
   private static boolean hasCurrentFiles(Entry entry, PlannerContext run) {
-    return entry.planned().findsBuckets(run.catalog())
+    return entry.planned().isStillBucketed(run.catalog())
         && entry.planned().views().stream()
             .allMatch(
                 name ->

@@ -84,7 +84,7 @@ final class ReadSummary {
   }
 
   private static void collectPolicyNodes(PlanNode node, PlannedQuery planned, Set<Integer> into) {
-    if (planned.seals().containsKey(node.id())) {
+    if (planned.protectedScans().containsKey(node.id())) {
       collectSubtree(node, into);
     } else {
       node.inputs().forEach(input -> collectPolicyNodes(input, planned, into));

@@ -13,7 +13,7 @@ final class DistinctNames {
   /**
    * Returns the name itself if it is new, else the name with the first number that makes it unique.
    */
-  String take(String name) {
+  String makeUnique(String name) {
     String distinct = name;
     while (!usedNames.add(distinct)) {
       distinct = name + "_" + lastSuffixByName.merge(name, 1, Integer::sum);

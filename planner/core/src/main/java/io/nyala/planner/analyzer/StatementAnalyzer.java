@@ -93,7 +93,7 @@ public final class StatementAnalyzer {
 
   /** See {@link io.nyala.planner.Planner#redactedError}. */
   public NyalaException redactedError(NyalaException failure, PlannerContext context) {
-    return new ViewErrors(parser, context).whileRunning(failure);
+    return new ViewErrors(parser, context).redactRuntimeError(failure);
   }
 
   /** See {@link io.nyala.planner.Planner#textWithPolicies}. */
@@ -235,7 +235,7 @@ public final class StatementAnalyzer {
           qualified && !field.qualifier().isEmpty()
               ? field.qualifier() + "." + field.name()
               : field.name();
-      labels.add(new OutputColumn(names.take(name), field.type()));
+      labels.add(new OutputColumn(names.makeUnique(name), field.type()));
     }
     return labels;
   }
@@ -343,7 +343,7 @@ public final class StatementAnalyzer {
   /** Returns the column names, with a number after repeated ones, as in the labels. */
   private static List<String> distinctNames(AnalyzedQuery query) {
     DistinctNames names = new DistinctNames();
-    return query.fields().stream().map(field -> names.take(field.name())).toList();
+    return query.fields().stream().map(field -> names.makeUnique(field.name())).toList();
   }
 
   /**

@@ -116,7 +116,7 @@ final class ViewCandidates {
     try {
       AccessTracker firstPass = AccessTracker.create(context);
       analyzeView(view, environment(cluster, firstPass));
-      Optional<GrantedAccess> access = firstPass.unrestricted();
+      Optional<GrantedAccess> access = firstPass.unrestrictedAccess();
       if (access.isEmpty() || firstPass.readsSession()) {
         return Optional.empty();
       }

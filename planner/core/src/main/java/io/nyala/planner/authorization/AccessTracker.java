@@ -179,7 +179,7 @@ public final class AccessTracker {
    * Returns the column usage that the first pass recorded for a table reference; empty during the
    * first pass.
    */
-  public Optional<TableUse> known(String key) {
+  public Optional<TableUse> firstPassUse(String key) {
     return Optional.ofNullable(firstPass.get(key));
   }
 
@@ -230,7 +230,8 @@ public final class AccessTracker {
    *
    * @param stateDescription describes the old version in the error message
    */
-  public void requireWhole(TableSnapshot current, TableSnapshot old, String stateDescription) {
+  public void requireFullReadAccess(
+      TableSnapshot current, TableSnapshot old, String stateDescription) {
     TableName name = current.name();
     Set<String> columns = new LinkedHashSet<>();
     current.allColumns().forEach(column -> columns.add(column.name()));
@@ -347,7 +348,7 @@ public final class AccessTracker {
    * privilege or if a row filter or a mask of any of the tables applies to the user. This check is
    * not audited, because the user has not asked for these tables yet.
    */
-  public Optional<GrantedAccess> unrestricted() {
+  public Optional<GrantedAccess> unrestrictedAccess() {
     Set<AccessRequest> requests = new LinkedHashSet<>();
     for (TableUse use : uses.values()) {
       TablePolicy policy = policies.get(use.table());

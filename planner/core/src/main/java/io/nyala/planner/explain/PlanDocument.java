@@ -69,7 +69,7 @@ public final class PlanDocument {
 
   private Map<String, Object> nodeToJson(PlanNode node) {
     Map<String, Object> members = new LinkedHashMap<>();
-    ProtectedScanDescription protectedScan = query.seals().get(node.id());
+    ProtectedScanDescription protectedScan = query.protectedScans().get(node.id());
     if (protectedScan != null) {
       members.put("operator", NodeDescription.describeProtectedScan(protectedScan));
       return members;

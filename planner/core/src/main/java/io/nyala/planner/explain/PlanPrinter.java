@@ -77,7 +77,7 @@ public final class PlanPrinter {
   }
 
   private void printNode(PlanNode node, int depth, boolean throughExchanges) {
-    ProtectedScanDescription protectedScan = query.seals().get(node.id());
+    ProtectedScanDescription protectedScan = query.protectedScans().get(node.id());
     text.append("  ".repeat(depth));
     if (protectedScan != null) {
       text.append(NodeDescription.describeProtectedScan(protectedScan)).append('\n');

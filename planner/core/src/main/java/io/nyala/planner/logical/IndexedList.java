@@ -26,7 +26,7 @@ public final class IndexedList<T> {
    * Returns the first position of a value. Adds the value to the end if the list does not contain
    * it.
    */
-  public int place(T value) {
+  public int addIfAbsent(T value) {
     int position = indexOf(value);
     if (position >= 0) {
       return position;

@@ -44,7 +44,8 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
     List<RexNode> conjuncts = RelOptUtil.conjunctions(keys.residual().get());
     for (RexNode operand : operands(conjuncts, leftCount)) {
       if (needsOwnColumn(operand)) {
-        (isLeft(operand, leftCount) ? left : right).place(relativeToOwnSide(operand, leftCount));
+        (isLeft(operand, leftCount) ? left : right)
+            .addIfAbsent(relativeToOwnSide(operand, leftCount));
       }
     }
     int firstRight = leftCount + left.size();

@@ -227,7 +227,7 @@ final class WindowPlanner {
       if (node instanceof RexInputRef reference) {
         return reference.getIndex();
       }
-      return inputColumnCount + computed.place(node);
+      return inputColumnCount + computed.addIfAbsent(node);
     }
 
     WindowGroup group(RexOver over) {

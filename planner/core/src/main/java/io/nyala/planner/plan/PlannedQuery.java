@@ -27,8 +27,8 @@ import java.util.function.UnaryOperator;
  * @param columns the columns of the root fragment; for a write, a single BINARY column that
  *     describes the written files
  * @param details additional information for EXPLAIN by node id
- * @param seals the protected scans by the id of their top node; EXPLAIN does not show the nodes
- *     below
+ * @param protectedScans the protected scans by the id of their top node; EXPLAIN does not show the
+ *     nodes below
  * @param hiddenFragments fragments that only evaluate a row filter or mask; EXPLAIN does not show
  *     them
  * @param logicalText the optimised tree as EXPLAIN LOGICAL prints it
@@ -41,7 +41,7 @@ public record PlannedQuery(
     List<PlannedScan> scans,
     List<LabeledColumn> columns,
     Map<Integer, NodeDetail> details,
-    Map<Integer, ProtectedScanDescription> seals,
+    Map<Integer, ProtectedScanDescription> protectedScans,
     Set<Integer> hiddenFragments,
     String logicalText,
     Set<TableName> views,
@@ -50,7 +50,7 @@ public record PlannedQuery(
     scans = List.copyOf(scans);
     columns = List.copyOf(columns);
     details = Map.copyOf(details);
-    seals = Map.copyOf(seals);
+    protectedScans = Map.copyOf(protectedScans);
     hiddenFragments = Set.copyOf(hiddenFragments);
     views = Set.copyOf(views);
   }
@@ -80,14 +80,22 @@ public record PlannedQuery(
   /** Returns the same query with other fragments. */
   public PlannedQuery withPlan(DistributedPlan other) {
     return new PlannedQuery(
-        other, scans, columns, details, seals, hiddenFragments, logicalText, views, isReusable);
+        other,
+        scans,
+        columns,
+        details,
+        protectedScans,
+        hiddenFragments,
+        logicalText,
+        views,
+        isReusable);
   }
 
   /**
    * Returns whether the files are still bucketed where the plan relies on it. Files can change
    * without the catalog being notified.
    */
-  public boolean findsBuckets(CatalogSnapshot catalog) {
+  public boolean isStillBucketed(CatalogSnapshot catalog) {
     Set<Integer> bucketedScanIds = new HashSet<>();
     for (PlanFragment fragment : plan.fragments()) {
       if (fragment.distribution() == Distribution.BUCKETS) {

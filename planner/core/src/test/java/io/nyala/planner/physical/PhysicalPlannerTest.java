@@ -304,7 +304,7 @@ class PhysicalPlannerTest {
             .findFirst()
             .orElseThrow();
     assertThat(users.input()).isInstanceOf(PlanNode.Project.class);
-    assertThat(planned.seals()).containsOnlyKeys(users.input().id());
+    assertThat(planned.protectedScans()).containsOnlyKeys(users.input().id());
   }
 
   @Test
@@ -354,7 +354,7 @@ class PhysicalPlannerTest {
             .findFirst()
             .orElseThrow();
     assertThat(users.input()).isNotInstanceOf(PlanNode.TableScan.class);
-    assertThat(planned.seals()).hasSize(1);
+    assertThat(planned.protectedScans()).hasSize(1);
   }
 
   @Test

@@ -63,12 +63,12 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
     if (engine.isEmpty()) {
       return Optional.of(UNKNOWN_POLICY);
     }
-    Optional<ArtificialTagTables> probes = engine.get().tagProbes();
-    if (probes.isEmpty()) {
+    Optional<ArtificialTagTables> tagTables = engine.get().tagTables();
+    if (tagTables.isEmpty()) {
       return Optional.empty();
     }
-    if (!probes.get().hasTable(tag)) {
-      return probes.get().isUndecidable(tag) ? Optional.of(UNKNOWN_POLICY) : Optional.empty();
+    if (!tagTables.get().hasTable(tag)) {
+      return tagTables.get().isUndecidable(tag) ? Optional.of(UNKNOWN_POLICY) : Optional.empty();
     }
     Decision decision =
         engine
@@ -78,7 +78,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
                 new AccessRequest(request.action(), ArtificialTagTables.probeColumn(tag, "any")));
     return decision.determined()
             && !decision.allowed()
-            && probes.get().policyIds().contains(decision.policyId())
+            && tagTables.get().policyIds().contains(decision.policyId())
         ? Optional.of(decision.policyId())
         : Optional.empty();
   }
@@ -87,15 +87,15 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   public Map<String, String> masks(
       AccessContext context, TableObject table, Map<String, Set<String>> tags) {
     Optional<PolicyEngine> engine = policies.current();
-    Optional<ArtificialTagTables> probes = engine.flatMap(PolicyEngine::tagProbes);
-    if (probes.isEmpty()) {
+    Optional<ArtificialTagTables> tagTables = engine.flatMap(PolicyEngine::tagTables);
+    if (tagTables.isEmpty()) {
       return Map.of();
     }
     Map<String, String> masks = new HashMap<>();
     Map<Long, List<String>> maskedColumnsByPolicy = new TreeMap<>();
     tags.forEach(
         (column, names) ->
-            evaluateMask(engine.get(), probes.get(), context, column, names)
+            evaluateMask(engine.get(), tagTables.get(), context, column, names)
                 .ifPresent(
                     mask -> {
                       masks.put(column, mask.expression());
@@ -112,7 +112,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
 
   private static Optional<Mask> evaluateMask(
       PolicyEngine engine,
-      ArtificialTagTables probes,
+      ArtificialTagTables tagTables,
       AccessContext context,
       String column,
       Set<String> tags) {
@@ -122,7 +122,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
       if (result == null) {
         return Optional.of(new Mask(UNKNOWN_POLICY, "NULL"));
       }
-      if (probes.policyIds().contains(result.getPolicyId())) {
+      if (tagTables.policyIds().contains(result.getPolicyId())) {
         Optional<String> mask = MaskExpression.of(result, column);
         if (mask.isPresent()) {
           return Optional.of(

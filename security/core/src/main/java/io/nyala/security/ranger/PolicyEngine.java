@@ -59,7 +59,7 @@ final class PolicyEngine {
   /** An engine with only the {@link SystemDatabasePolicies}. */
   private final RangerBasePlugin systemPlugin;
 
-  private final Optional<ArtificialTagTables> tagProbes;
+  private final Optional<ArtificialTagTables> tagTables;
   private final AnyAccess anyAccess;
   private final boolean needsClientAddress;
   private final boolean grantsToOwners;
@@ -77,7 +77,7 @@ final class PolicyEngine {
       PolicySet policySet,
       RangerBasePlugin plugin,
       RangerBasePlugin systemPlugin,
-      Optional<ArtificialTagTables> tagProbes,
+      Optional<ArtificialTagTables> tagTables,
       AnyAccess anyAccess,
       boolean needsClientAddress,
       boolean grantsToOwners,
@@ -90,7 +90,7 @@ final class PolicyEngine {
     this.editors = policySet.editors();
     this.plugin = plugin;
     this.systemPlugin = systemPlugin;
-    this.tagProbes = tagProbes;
+    this.tagTables = tagTables;
     this.anyAccess = anyAccess;
     this.needsClientAddress = needsClientAddress;
     this.grantsToOwners = grantsToOwners;
@@ -136,14 +136,14 @@ final class PolicyEngine {
     RangerBasePlugin systemPlugin =
         createPlugin(SystemDatabasePolicies.of(policies), null, policySet.roles());
     ServiceTags storedTags = policySet.tags();
-    Optional<ArtificialTagTables> probes =
+    Optional<ArtificialTagTables> tagTables =
         hasTagPolicies && storedTags != null
             ? Optional.of(ArtificialTagTables.of(tagPolicies.getPolicies(), storedTags))
             : Optional.empty();
     RangerBasePlugin plugin =
         createPlugin(
             policies,
-            probes.map(each -> each.addTo(requireNonNull(storedTags))).orElse(null),
+            tagTables.map(each -> each.addTo(requireNonNull(storedTags))).orElse(null),
             policySet.roles());
     if (hasTagPolicies && plugin.getTagsVersion() != policySet.tagVersion()) {
       throw new PolicyRejectedException(
@@ -153,7 +153,7 @@ final class PolicyEngine {
         policySet,
         plugin,
         systemPlugin,
-        probes,
+        tagTables,
         new AnyAccess(requireNonNull(policies.getServiceDef()), all, storedTags),
         needsClientAddress,
         all.stream().anyMatch(PolicyHardening::grantsToOwner),
@@ -255,8 +255,8 @@ final class PolicyEngine {
    * Returns the objects that represent single tags in requests to Ranger's engine; empty if there
    * are no tag-based policies.
    */
-  Optional<ArtificialTagTables> tagProbes() {
-    return tagProbes;
+  Optional<ArtificialTagTables> tagTables() {
+    return tagTables;
   }
 
   /** Returns the tags that are assigned to a column in the policy store. */

@@ -64,7 +64,7 @@ public final class TableFunctions {
    */
   static void requireNotTableFunction(SqlExpression.Call call) {
     if (isBuiltInTableFunction(call)) {
-      throw wrongPlace(call);
+      throw misplacedCallError(call);
     }
   }
 
@@ -76,7 +76,7 @@ public final class TableFunctions {
   }
 
   /** Returns the error for a table function, or a list of aliases, where none is allowed. */
-  public static NyalaException wrongPlace(SqlExpression expression) {
+  public static NyalaException misplacedCallError(SqlExpression expression) {
     return isBuiltInTableFunction(expression)
         ? nestedCallError(expression)
         : SemanticErrors.at(
@@ -141,7 +141,7 @@ public final class TableFunctions {
   /** Returns the input's columns followed by the function's columns. */
   public AnalyzedQuery lateral(AnalyzedQuery input, Query.Relation.LateralView view) {
     if (!(view.function() instanceof SqlExpression.Call call) || !isTableFunction(call)) {
-      throw wrongPlace(new SqlExpression.NullLiteral(view.alias().location()));
+      throw misplacedCallError(new SqlExpression.NullLiteral(view.alias().location()));
     }
     Scope scope = new Scope(input.rel(), input.fields(), outer);
     return buildRows(

@@ -95,7 +95,7 @@ final class GroupedScope {
     List.of(keysInOrder).forEach(projectedColumns::append);
     List<List<Integer>> arguments = new ArrayList<>();
     for (AggregateCollector.Call call : calls.calls()) {
-      arguments.add(call.arguments().stream().map(projectedColumns::place).toList());
+      arguments.add(call.arguments().stream().map(projectedColumns::addIfAbsent).toList());
     }
     List<RexNode> columns = projectedColumns.values();
     RelNode input;

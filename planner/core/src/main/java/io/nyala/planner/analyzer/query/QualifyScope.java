@@ -53,7 +53,7 @@ final class QualifyScope {
             Projection.of(input, columns, row.variables()),
             rewritten,
             com.google.common.collect.ImmutableSet.copyOf(row.variables()));
-    return new Scope(filtered, row.fields(), row.outer()).continuing(row);
+    return new Scope(filtered, row.fields(), row.outer()).withCorrelationOf(row);
   }
 
   /** Replaces the window functions of an expression by references to their computed columns. */
@@ -62,7 +62,7 @@ final class QualifyScope {
         new RexShuttle() {
           @Override
           public RexNode visitOver(RexOver over) {
-            int index = row.rel().getRowType().getFieldCount() + windowCalls.place(over);
+            int index = row.rel().getRowType().getFieldCount() + windowCalls.addIfAbsent(over);
             return new RexInputRef(index, over.getType());
           }
         });

@@ -248,7 +248,7 @@ public final class RelationAnalyzer {
                 calls.call("coalesce", List.of(leftValue, rightValue), columns.get(i).location());
             default -> leftValue;
           };
-      int index = row.place(value);
+      int index = row.addIfAbsent(value);
       Set<ColumnUse> uses = new LinkedHashSet<>(leftKeys.get(i).uses());
       uses.addAll(rightKeys.get(i).uses());
       fields.add(

@@ -105,7 +105,7 @@ final class RowOrderAnalyzer {
       Scope scope) {
     IndexedList<RexNode> columnsAndKeys = new IndexedList<>();
     columns.forEach(columnsAndKeys::append);
-    List<Integer> positions = keys.stream().map(columnsAndKeys::place).toList();
+    List<Integer> positions = keys.stream().map(columnsAndKeys::addIfAbsent).toList();
     List<RelFieldCollation> collations = new ArrayList<>();
     for (int i = 0; i < resultOrder.sortBy().size(); i++) {
       collations.add(collation(positions.get(i), resultOrder.sortBy().get(i)));

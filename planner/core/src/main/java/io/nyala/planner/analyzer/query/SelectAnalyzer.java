@@ -109,7 +109,7 @@ final class SelectAnalyzer {
         RexNode condition = groupedRow.rewrite(having);
         row = applyFilter(row, condition, List.of());
         // the subqueries of SELECT and ORDER BY refer to the row below HAVING
-        row = row.continuing(groupedRow.scope());
+        row = row.withCorrelationOf(groupedRow.scope());
       }
     }
     if (qualify != null) {
@@ -195,7 +195,7 @@ final class SelectAnalyzer {
                   .orElse("'*' needs a FROM clause"));
         }
       } else if (item instanceof Query.SelectItem.Columns columns) {
-        throw TableFunctions.wrongPlace(columns.expression());
+        throw TableFunctions.misplacedCallError(columns.expression());
       } else if (item instanceof Query.SelectItem.Expression expression
           && expression.alias().isEmpty()
           && expression.expression() instanceof SqlExpression.ColumnName pattern

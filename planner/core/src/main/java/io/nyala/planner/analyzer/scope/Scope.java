@@ -38,7 +38,7 @@ public final class Scope {
    * Returns this scope with the correlation variable of {@code other}, whose row has the same
    * fields.
    */
-  public Scope continuing(Scope other) {
+  public Scope withCorrelationOf(Scope other) {
     Scope continued = new Scope(rel, fields, outer);
     continued.correlation = other.correlation;
     return continued;

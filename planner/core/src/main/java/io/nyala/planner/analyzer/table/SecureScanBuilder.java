@@ -53,7 +53,7 @@ public final class SecureScanBuilder {
   public AnalyzedQuery build(TableSnapshot table, TableUse use, String key) {
     boolean readsForPolicy = environment.rights() == ReadRights.POLICY;
     TablePolicy policy = readsForPolicy ? NO_POLICY : environment.accesses().policy(table);
-    Optional<TableUse> firstPassUse = environment.accesses().known(key);
+    Optional<TableUse> firstPassUse = environment.accesses().firstPassUse(key);
     Set<String> output = scannedColumns(table, firstPassUse);
     if (firstPassUse.isPresent()) {
       requireVirtualColumnAccess(table, output);

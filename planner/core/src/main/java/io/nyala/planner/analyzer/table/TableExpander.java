@@ -114,7 +114,7 @@ public final class TableExpander {
   private Optional<String> policyQueryText(
       Relation.TableReference reference, TableSnapshot table, String key) {
     Set<String> referenced =
-        environment.accesses().known(key).map(TableUse::referenced).orElse(Set.of());
+        environment.accesses().firstPassUse(key).map(TableUse::referenced).orElse(Set.of());
     TablePolicy policy = environment.accesses().policy(table);
     List<String> items = new ArrayList<>();
     boolean masked = false;

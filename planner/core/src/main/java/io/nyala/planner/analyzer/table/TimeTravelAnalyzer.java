@@ -80,7 +80,7 @@ final class TimeTravelAnalyzer {
     if (!chosen.hasCurrentNames()) {
       environment
           .accesses()
-          .requireWhole(
+          .requireFullReadAccess(
               current,
               chosen.table(),
               metadata

@@ -111,7 +111,7 @@ public final class ViewErrors {
    *       analysed.
    * </ul>
    */
-  public NyalaException whileRunning(NyalaException failure) {
+  public NyalaException redactRuntimeError(NyalaException failure) {
     Optional<TextOrigin> origin = TextOrigin.parse(failure.origin());
     if (origin.isEmpty()
         || SAFE_TO_SHOW.contains(failure.code())
