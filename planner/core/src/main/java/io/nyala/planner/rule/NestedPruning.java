@@ -21,7 +21,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Tells scans which parts of nested columns the expressions above them read.
+ * Restricts scans to the parts of nested columns (struct fields, array elements, map keys and
+ * values) that the expressions above them read.
  *
  * <pre>
  *   Project(s.a, size(l))             Project(s.a, size(l))
@@ -30,8 +31,8 @@ import org.apache.calcite.sql.SqlKind;
  * </pre>
  *
  * Types and references do not change: parts that are not read are NULL, but no expression uses
- * them. Expressions for which this class does not know which parts they read need the whole value.
- * Row filters and masks are treated like all other expressions above the stored columns.
+ * them. Any expression that this rule cannot analyse is assumed to read the whole value. Row
+ * filters and masks are treated like all other expressions above the stored columns.
  */
 public final class NestedPruning {
   private NestedPruning() {}

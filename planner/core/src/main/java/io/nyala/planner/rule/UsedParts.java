@@ -17,7 +17,10 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
 import org.jspecify.annotations.Nullable;
 
-/** Records which parts of each field of a row are used. */
+/**
+ * Records which parts of each nested field of a row are used, such as single struct fields or only
+ * the lengths of arrays.
+ */
 final class UsedParts {
   private final @Nullable ReadParts[] fields;
 
