@@ -54,12 +54,12 @@ public final class NestedPruning {
     }
     List<RelNode> inputs = new ArrayList<>();
     boolean changed = false;
-    List<UsedParts> below = usedPartsOfInputs(rel, used);
-    for (int i = 0; i < below.size(); i++) {
+    List<UsedParts> partsByInput = usedPartsOfInputs(rel, used);
+    for (int i = 0; i < partsByInput.size(); i++) {
       RelNode input = rel.getInput(i);
-      RelNode narrow = pruneParts(input, below.get(i));
-      changed |= narrow != input;
-      inputs.add(narrow);
+      RelNode prunedInput = pruneParts(input, partsByInput.get(i));
+      changed |= prunedInput != input;
+      inputs.add(prunedInput);
     }
     return changed ? rel.copy(rel.getTraitSet(), inputs) : rel;
   }
@@ -119,9 +119,9 @@ public final class NestedPruning {
     int left = join.getLeft().getRowType().getFieldCount();
     int right = join.getRight().getRowType().getFieldCount();
     UsedParts both = new UsedParts(left + right);
-    boolean mark = join.getJoinType() == JoinRelType.LEFT_MARK;
-    int given = mark ? left : join.getRowType().getFieldCount();
-    for (int i = 0; i < given; i++) {
+    boolean isMarkJoin = join.getJoinType() == JoinRelType.LEFT_MARK;
+    int outputFieldCount = isMarkJoin ? left : join.getRowType().getFieldCount();
+    for (int i = 0; i < outputFieldCount; i++) {
       if (used.isRead(i)) {
         both.markRead(i, used.of(i));
       }
@@ -134,8 +134,8 @@ public final class NestedPruning {
     UsedParts input = UsedParts.none(aggregate.getInput());
     aggregate.getGroupSet().forEach(key -> input.markRead(key, ReadParts.WHOLE));
     for (AggregateCall call : aggregate.getAggCallList()) {
-      boolean counts = call.getAggregation().getKind() == SqlKind.COUNT && !call.isDistinct();
-      ReadParts parts = counts ? ReadParts.NULLS_AND_LENGTHS : ReadParts.WHOLE;
+      boolean isPlainCount = call.getAggregation().getKind() == SqlKind.COUNT && !call.isDistinct();
+      ReadParts parts = isPlainCount ? ReadParts.NULLS_AND_LENGTHS : ReadParts.WHOLE;
       call.getArgList().forEach(argument -> input.markRead(argument, parts));
       RelCollations.ordinals(call.getCollation())
           .forEach(key -> input.markRead(key, ReadParts.WHOLE));

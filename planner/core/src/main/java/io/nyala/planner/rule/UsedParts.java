@@ -56,14 +56,14 @@ final class UsedParts {
   }
 
   UsedParts range(int from, int to) {
-    UsedParts some = new UsedParts(to - from);
-    System.arraycopy(fields, from, some.fields, 0, to - from);
-    return some;
+    UsedParts subset = new UsedParts(to - from);
+    System.arraycopy(fields, from, subset.fields, 0, to - from);
+    return subset;
   }
 
   void markRead(int field, ReadParts parts) {
-    ReadParts known = fields[field];
-    fields[field] = known == null ? parts : known.union(parts);
+    ReadParts previousParts = fields[field];
+    fields[field] = previousParts == null ? parts : previousParts.union(parts);
   }
 
   void markRead(RexNode expression) {
@@ -93,8 +93,8 @@ final class UsedParts {
       case CASE -> {
         int last = call.getOperands().size() - 1;
         for (int i = 0; i <= last; i++) {
-          boolean value = i % 2 == 1 || i == last;
-          markRead(call.getOperands().get(i), value ? parts : ReadParts.WHOLE);
+          boolean isResultBranch = i % 2 == 1 || i == last;
+          markRead(call.getOperands().get(i), isResultBranch ? parts : ReadParts.WHOLE);
         }
       }
       default -> {
