@@ -1,5 +1,7 @@
 package io.nyala.storage.avro;
 
+import static java.util.Objects.requireNonNull;
+
 import io.nyala.semantics.text.ZoneClock;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -66,7 +68,7 @@ public final class AvroReader implements FileReader {
           new RowDecoder(columns, split.storage().serdeProperties().get(AvroTableSchema.LITERAL));
       AvroBlocks file = new AvroBlocks(new Input(stream, split.fileLength()), rows);
       requireKnownCodec(file.getMetaString(DataFileConstants.CODEC), split);
-      requireReadable(file.getSchema(), columns, split);
+      requireReadable(file.getSchema(), columns, split, rows);
       if (!split.isAlwaysGregorian()) {
         applyTimeMetadata(file, rows);
       }
@@ -107,7 +109,12 @@ public final class AvroReader implements FileReader {
     }
   }
 
-  private static void requireReadable(Schema schema, List<ScanColumn> columns, Split split) {
+  /**
+   * Checks that the columns can be converted. If that depends on the branches of unions, the
+   * decoder checks each value.
+   */
+  private static void requireReadable(
+      Schema schema, List<ScanColumn> columns, Split split, RowDecoder rows) {
     if (schema.getType() != Schema.Type.RECORD) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -115,20 +122,29 @@ public final class AvroReader implements FileReader {
     }
     for (ScanColumn column : columns) {
       Schema.Field field = AvroTypes.findField(schema, column.name());
-      if (field != null && !AvroTypes.isConvertible(field.schema(), column.type())) {
-        throw new NyalaException(
-            ErrorCode.NOT_SUPPORTED,
-            "Column "
-                + column.name()
-                + " is "
-                + column.type().hiveName()
-                + " in the table but "
-                + field.schema()
-                + " in the file "
-                + split.path()
-                + "; this conversion is not supported");
+      if (field == null || AvroTypes.isConvertible(field.schema(), column.type())) {
+        continue;
       }
+      if (!AvroTypes.isConvertibleInSomeBranches(field.schema(), column.type())) {
+        throw conversionError(column, schema, split);
+      }
+      rows.checkBranches(failed -> conversionError(failed, schema, split));
     }
+  }
+
+  private static NyalaException conversionError(ScanColumn column, Schema row, Split split) {
+    Schema.Field field = requireNonNull(AvroTypes.findField(row, column.name()));
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "Column "
+            + column.name()
+            + " is "
+            + column.type().hiveName()
+            + " in the table but "
+            + field.schema()
+            + " in the file "
+            + split.path()
+            + "; this conversion is not supported");
   }
 
   /**

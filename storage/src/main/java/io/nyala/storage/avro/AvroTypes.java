@@ -5,6 +5,7 @@ import io.nyala.spi.type.DataType.StructType;
 import io.nyala.spi.type.DataType.UnionType;
 import io.nyala.spi.type.TypeKind;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -18,11 +19,29 @@ final class AvroTypes {
 
   /** Returns whether every value of a schema can be read as a value of the type or as NULL. */
   static boolean isConvertible(Schema stored, DataType wanted) {
+    return isConvertible(stored, wanted, true);
+  }
+
+  /**
+   * Returns whether a schema can be read as the type, provided that the data use only suitable
+   * branches of its unions. Avro resolves a union by the branch that each value has, see "Schema
+   * Resolution" in its specification.
+   */
+  static boolean isConvertibleInSomeBranches(Schema stored, DataType wanted) {
+    return isConvertible(stored, wanted, false);
+  }
+
+  private static boolean isConvertible(Schema stored, DataType wanted, boolean allBranches) {
     return switch (stored.getType()) {
-      case UNION ->
-          wanted instanceof UnionType union
-              ? isUnionConvertible(stored, union)
-              : stored.getTypes().stream().allMatch(branch -> isConvertible(branch, wanted));
+      case UNION -> {
+        if (wanted instanceof UnionType union) {
+          yield isUnionConvertible(stored, union, allBranches);
+        }
+        Predicate<Schema> fits = branch -> isConvertible(branch, wanted, allBranches);
+        yield allBranches
+            ? stored.getTypes().stream().allMatch(fits)
+            : stored.getTypes().stream().anyMatch(fits);
+      }
       case NULL -> true;
       case BOOLEAN -> wanted.kind() == TypeKind.BOOLEAN || wanted.isCharacter();
       case INT, LONG -> isNumberConvertible(stored, wanted);
@@ -38,12 +57,13 @@ final class AvroTypes {
                   : wanted.isCharacter());
       case ARRAY ->
           wanted.kind() == TypeKind.ARRAY
-              && isConvertible(stored.getElementType(), wanted.children().get(0));
+              && isConvertible(stored.getElementType(), wanted.children().get(0), allBranches);
       case MAP ->
           wanted.kind() == TypeKind.MAP
               && wanted.children().get(0).isCharacter()
-              && isConvertible(stored.getValueType(), wanted.children().get(1));
-      case RECORD -> wanted instanceof StructType struct && isRecordConvertible(stored, struct);
+              && isConvertible(stored.getValueType(), wanted.children().get(1), allBranches);
+      case RECORD ->
+          wanted instanceof StructType struct && isRecordConvertible(stored, struct, allBranches);
     };
   }
 
@@ -51,12 +71,12 @@ final class AvroTypes {
    * Returns whether a schema can be read as a UNIONTYPE. The members are the branches without NULL,
    * in order.
    */
-  private static boolean isUnionConvertible(Schema stored, UnionType wanted) {
+  private static boolean isUnionConvertible(Schema stored, UnionType wanted, boolean allBranches) {
     List<Schema> branches =
         stored.getTypes().stream().filter(branch -> branch.getType() != Schema.Type.NULL).toList();
     boolean fits = branches.size() == wanted.members().size();
     for (int i = 0; fits && i < branches.size(); i++) {
-      fits = isConvertible(branches.get(i), wanted.members().get(i));
+      fits = isConvertible(branches.get(i), wanted.members().get(i), allBranches);
     }
     return fits;
   }
@@ -77,10 +97,11 @@ final class AvroTypes {
     };
   }
 
-  private static boolean isRecordConvertible(Schema stored, StructType wanted) {
+  private static boolean isRecordConvertible(
+      Schema stored, StructType wanted, boolean allBranches) {
     for (StructType.Field field : wanted.fields()) {
       Schema.Field found = findField(stored, field.name());
-      if (found != null && !isConvertible(found.schema(), field.type())) {
+      if (found != null && !isConvertible(found.schema(), field.type(), allBranches)) {
         return false;
       }
     }

@@ -4,8 +4,11 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.StructType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.JsonProperties;
 import org.apache.avro.Schema;
@@ -18,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The default values of the table's own schema ({@code avro.schema.literal}), for fields that a
- * file does not have. Immutable.
+ * file does not have and for symbols of enums that the table does not have. Immutable.
  */
 final class Defaults {
   /** The schema's records, by the SQL type as which they are read. */
   private final IdentityHashMap<StructType, Schema> records = new IdentityHashMap<>();
+
+  /** The schema's enums, by their full names and aliases. */
+  private final Map<String, Schema> enums = new HashMap<>();
 
   /**
    * A value in Avro's binary encoding.
@@ -51,7 +57,19 @@ final class Defaults {
   private void collectRecords(DataType type, Schema schema) {
     List<DataType> parts = type.children();
     switch (schema.getType()) {
-      case UNION -> schema.getTypes().forEach(branch -> collectRecords(type, branch));
+      case UNION -> {
+        List<Schema> branches =
+            schema.getTypes().stream().filter(branch -> !branch.isNullable()).toList();
+        boolean hasMembers = type instanceof DataType.UnionType && parts.size() > branches.size();
+        for (int i = 0; i < branches.size(); i++) {
+          // The first part of a UNIONTYPE is its tag.
+          collectRecords(hasMembers ? parts.get(i + 1) : type, branches.get(i));
+        }
+      }
+      case ENUM -> {
+        enums.put(schema.getFullName(), schema);
+        schema.getAliases().forEach(alias -> enums.putIfAbsent(alias, schema));
+      }
       case ARRAY -> {
         if (type instanceof DataType.ArrayType) {
           collectRecords(parts.get(0), schema.getElementType());
@@ -74,6 +92,19 @@ final class Defaults {
       }
       default -> {}
     }
+  }
+
+  /**
+   * Returns the texts for the symbols of a file's enum. A symbol that the table's enum lacks
+   * becomes that enum's default if it has one, see "Schema Resolution" in Avro's specification.
+   */
+  byte[][] symbolsOf(Schema stored) {
+    Schema wanted = enums.getOrDefault(stored.getFullName(), stored);
+    String fallback = wanted.getEnumDefault();
+    return stored.getEnumSymbols().stream()
+        .map(symbol -> fallback == null || wanted.hasEnumSymbol(symbol) ? symbol : fallback)
+        .map(symbol -> symbol.getBytes(StandardCharsets.UTF_8))
+        .toArray(byte[][]::new);
   }
 
   /**

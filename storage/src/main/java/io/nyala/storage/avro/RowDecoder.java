@@ -4,6 +4,7 @@ import io.nyala.semantics.text.ZoneClock;
 import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.semantics.vector.FlatVectorBuilder;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.DataType.DecimalType;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -53,8 +56,18 @@ final class RowDecoder implements DatumReader<Object> {
   private @Nullable ZoneClock zone;
   private @Nullable LegacyLocalTime legacyClock;
 
-  /** How records are decoded, by the SQL type as which they are read. */
-  private final IdentityHashMap<StructType, FieldMapping> fields = new IdentityHashMap<>();
+  /** How records are decoded. The branches of a union can be several records for one SQL type. */
+  private final Resolutions<FieldMapping> fields;
+
+  private final Resolutions<Boolean> readableBranches =
+      new Resolutions<>(AvroTypes::isConvertibleInSomeBranches);
+
+  /** Makes the error for a column; null if all branches of all unions can be read. */
+  private @Nullable Function<ScanColumn, NyalaException> branchError;
+
+  private int currentColumn;
+
+  private final IdentityHashMap<Schema, byte[][]> symbols = new IdentityHashMap<>();
 
   private final HiveDecimalWritable decimal = new HiveDecimalWritable();
   private final DecimalHalves halves = new DecimalHalves();
@@ -78,6 +91,35 @@ final class RowDecoder implements DatumReader<Object> {
                 .map(column -> new StructType.Field(column.name(), column.type()))
                 .toList());
     this.defaults = new Defaults(row, tableSchema);
+    this.fields =
+        new Resolutions<>((stored, type) -> FieldMapping.of(stored, (StructType) type, defaults));
+  }
+
+  /** Makes the decoder throw an error at a value whose branch of a union cannot be converted. */
+  void checkBranches(Function<ScanColumn, NyalaException> error) {
+    branchError = error;
+  }
+
+  /** Caches a result for each pair of a file's schema and an SQL type, by their identity. */
+  private static final class Resolutions<T> {
+    private final IdentityHashMap<DataType, IdentityHashMap<Schema, T>> known =
+        new IdentityHashMap<>();
+    private final BiFunction<Schema, DataType, T> resolver;
+
+    Resolutions(BiFunction<Schema, DataType, T> resolver) {
+      this.resolver = resolver;
+    }
+
+    T of(Schema stored, DataType type) {
+      IdentityHashMap<Schema, T> ofType =
+          known.computeIfAbsent(type, unused -> new IdentityHashMap<>());
+      T result = ofType.get(stored);
+      if (result == null) {
+        result = resolver.apply(stored, type);
+        ofType.put(stored, result);
+      }
+      return result;
+    }
   }
 
   /**
@@ -137,14 +179,15 @@ final class RowDecoder implements DatumReader<Object> {
   private void decodeRecord(
       Schema stored, StructType type, FlatVectorBuilder[] targets, int position, Decoder in)
       throws IOException {
-    FieldMapping plan =
-        fields.computeIfAbsent(type, struct -> FieldMapping.of(stored, struct, defaults));
+    FieldMapping plan = fields.of(stored, type);
+    boolean isRow = targets == builders;
     for (int i = 0; i < plan.targetFields.length; i++) {
       Schema field = stored.getFields().get(i).schema();
       int target = plan.targetFields[i];
       if (target < 0) {
         skip(field, in);
       } else {
+        currentColumn = isRow ? target : currentColumn;
         decodeValue(field, type.fields().get(target).type(), targets[target], position, in);
       }
     }
@@ -198,6 +241,8 @@ final class RowDecoder implements DatumReader<Object> {
         Schema chosen = stored.getTypes().get(branch);
         if (type instanceof UnionType && chosen.getType() != Schema.Type.NULL) {
           decodeUnionMember(stored, branch, type, target, position, in);
+        } else if (branchError != null && !readableBranches.of(chosen, type)) {
+          throw branchError.apply(columns.get(currentColumn));
         } else {
           decodeValue(chosen, type, target, position, in);
         }
@@ -223,7 +268,7 @@ final class RowDecoder implements DatumReader<Object> {
         storeString(type, target, position, text.getBytes(), text.getByteLength());
       }
       case ENUM -> {
-        byte[] symbol = stored.getEnumSymbols().get(in.readEnum()).getBytes(StandardCharsets.UTF_8);
+        byte[] symbol = symbolsOf(stored)[in.readEnum()];
         storeString(type, target, position, symbol, symbol.length);
       }
       case BYTES -> {
@@ -248,6 +293,15 @@ final class RowDecoder implements DatumReader<Object> {
         decodeRecord(stored, (StructType) type, parts, position, in);
       }
     }
+  }
+
+  private byte[][] symbolsOf(Schema stored) {
+    byte[][] known = symbols.get(stored);
+    if (known == null) {
+      known = defaults.symbolsOf(stored);
+      symbols.put(stored, known);
+    }
+    return known;
   }
 
   /** Decodes a value of UNIONTYPE. Its members are the branches without NULL. */

@@ -41,9 +41,11 @@ import org.apache.avro.file.CodecFactory;
 import org.apache.avro.file.DataFileConstants;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.GenericRecordBuilder;
+import org.apache.avro.io.DecoderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +280,83 @@ class AvroReaderTest {
     DataType other = new DataType.UnionType(List.of(DataType.STRING, DataType.BIGINT));
     assertThatThrownBy(() -> readAll(file, columns("u", other)))
         .hasMessageContaining("Column u is uniontype<string,bigint> in the table");
+  }
+
+  /** Writes a file with the field {@code v} of a type, given as JSON, and a row for each value. */
+  private Path fileOf(String type, String... values) throws IOException {
+    Schema schema = new Schema.Parser().parse(recordOf(type));
+    Path file = Files.createTempFile(directory, "values", ".avro");
+    try (DataFileWriter<Object> writer = new DataFileWriter<>(new GenericDatumWriter<>(schema))) {
+      writer.create(schema, file.toFile());
+      for (String value : values) {
+        writer.append(
+            new GenericDatumReader<>(schema)
+                .read(
+                    null, DecoderFactory.get().jsonDecoder(schema, json("{'v': " + value + "}"))));
+      }
+    }
+    return file;
+  }
+
+  private static String recordOf(String type) {
+    return json("{'type': 'record', 'name': 'r', 'fields': [{'name': 'v', 'type': " + type + "}]}");
+  }
+
+  private static String json(String singleQuoted) {
+    return singleQuoted.replace('\'', '"');
+  }
+
+  private static String readAs(Path file, String type) {
+    String schema = recordOf(type);
+    StorageFormat format = FileFormat.AVRO.with(Map.of("avro.schema.literal", schema));
+    return read(config(), scan(AvroTableSchema.columns(schema), Map.of()), whole(file, format), 100)
+        .toString();
+  }
+
+  @Test
+  void onlyTheBranchesThatValuesUseMustBeConvertible() throws IOException {
+    String union = "['null', 'int', 'string']";
+    assertThat(readAs(fileOf(union, "null", "{'int': 1}"), "['null', 'int']"))
+        .isEqualTo("[[null], [1]]");
+    assertThat(readAs(fileOf("['null', 'int']", "null"), "{'type': 'array', 'items': 'int'}"))
+        .isEqualTo("[[null]]");
+    String list = "{'type': 'array', 'items': %s}";
+    assertThat(readAs(fileOf(list.formatted(union), "[{'int': 2}]"), list.formatted("'int'")))
+        .isEqualTo("[[[2]]]");
+    Path mixed = fileOf(list.formatted(union), "[{'int': 2}, {'string': 'x'}]");
+    assertThatThrownBy(() -> readAs(mixed, list.formatted("'int'")))
+        .hasMessageContaining("Column v is array<int> in the table but ");
+  }
+
+  @Test
+  void eachRecordOfAUnionIsReadByItsOwnFields() throws IOException {
+    String record = "{'type': 'record', 'name': '%s', 'fields': [%s, %s]}";
+    String a = "{'name': 'a', 'type': 'int'}";
+    String b = "{'name': 'b', 'type': 'string'}";
+    Path file =
+        fileOf(
+            "[" + record.formatted("p", a, b) + ", " + record.formatted("q", b, a) + "]",
+            "{'p': {'a': 1, 'b': 'x'}}",
+            "{'q': {'b': 'y', 'a': 2}}");
+    assertThat(readAs(file, record.formatted("p", a, b))).isEqualTo("[[[1, x]], [[2, y]]]");
+  }
+
+  @Test
+  void aSymbolThatTheTablesEnumLacksBecomesItsDefault() throws IOException {
+    String written = "{'type': 'enum', 'name': 'e', 'symbols': ['A', 'C']}";
+    String wanted = "{'type': 'enum', 'name': 'e', 'symbols': ['U', 'A'], 'default': 'U'}";
+    Path file = fileOf(written, "'A'", "'C'");
+    assertThat(readAs(file, wanted)).isEqualTo("[[A], [U]]");
+    assertThat(readAs(file, "['null', " + wanted + "]")).isEqualTo("[[A], [U]]");
+    assertThat(readAs(file, wanted.replace("'e'", "'f', 'aliases': ['e']")))
+        .isEqualTo("[[A], [U]]");
+    assertThat(readAs(file, wanted.replace(", 'default': 'U'", ""))).isEqualTo("[[A], [C]]");
+    String list = "{'type': 'array', 'items': %s}";
+    assertThat(readAs(fileOf(list.formatted(written), "['C', 'A']"), list.formatted(wanted)))
+        .isEqualTo("[[[U, A]]]");
+    String union = "['null', 'int', %s]";
+    assertThat(readAs(fileOf(union.formatted(written), "{'e': 'C'}"), union.formatted(wanted)))
+        .isEqualTo("[[[1, null, U]]]");
   }
 
   /** Some writers leave a block without rows when they are flushed twice. */
