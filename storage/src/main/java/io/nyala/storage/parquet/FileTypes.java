@@ -49,7 +49,8 @@ final class FileTypes {
 
   /**
    * Returns the type as which a file's column is read for a table's column. Like Hive, it gives
-   * timestamps and dates as plain numbers if the table's column has no date or time type.
+   * timestamps and dates as plain numbers if the table's column has no date or time type, and
+   * numbers of INT32 as days if it is a DATE ({@code VectorizedPrimitiveColumnReader}).
    */
   static DataType of(PrimitiveType column, DataType wanted) {
     LogicalTypeAnnotation annotation = column.getLogicalTypeAnnotation();
@@ -60,9 +61,20 @@ final class FileTypes {
     if (annotation instanceof DateLogicalTypeAnnotation && wanted.isNumeric()) {
       return DataType.INT;
     }
+    if (wanted.kind() == TypeKind.DATE && holdsPlainInts(column)) {
+      return DataType.DATE;
+    }
     return annotation instanceof UUIDLogicalTypeAnnotation && wanted.kind() == TypeKind.BINARY
         ? DataType.BINARY
         : of(column);
+  }
+
+  /** Returns whether a column holds numbers without a unit that all fit into INT. */
+  private static boolean holdsPlainInts(PrimitiveType column) {
+    LogicalTypeAnnotation annotation = column.getLogicalTypeAnnotation();
+    return column.getPrimitiveTypeName() == PrimitiveTypeName.INT32
+        && (annotation == null || annotation instanceof IntLogicalTypeAnnotation)
+        && numericType(column).kind() != TypeKind.BIGINT;
   }
 
   private static DataType numericType(PrimitiveType column) {
