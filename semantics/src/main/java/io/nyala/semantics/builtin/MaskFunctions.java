@@ -33,8 +33,11 @@ final class MaskFunctions {
           stringLiteral("n"),
           KEEP_CHARACTER,
           stringLiteral("1"));
+
+  /** Day, month and year. Hive's year is 0, which the dates of Python clients cannot hold. */
   private static final List<Expression> DEFAULT_DATE_PARTS =
       List.of(intLiteral(1), intLiteral(0), intLiteral(1));
+
   private static final Map<String, String> KERNEL_METHODS =
       Map.of(
           "mask", "mask",

@@ -229,7 +229,8 @@ public final class MaskKernels {
 
   /**
    * Masks a date. The month is counted from 0. A day after the end of the month becomes the last
-   * day of the month.
+   * day of the month. A replacement outside of its range counts as omitted, as in Hive's {@code
+   * MaskTransformer}.
    */
   public static long maskDate(
       long date,
@@ -241,15 +242,15 @@ public final class MaskKernels {
       long day,
       long month,
       long year) {
-    long newYear =
-        year == KEEP_CHARACTER ? CivilCalendar.year(date) : Math.max(1, Math.min(year, 9999));
+    long newYear = year == KEEP_CHARACTER ? CivilCalendar.year(date) : inRangeOr(year, 0, 9999, 1);
     int newMonth =
-        month == KEEP_CHARACTER
-            ? CivilCalendar.month(date)
-            : (int) Math.max(0, Math.min(month, 11)) + 1;
-    int newDay =
-        day == KEEP_CHARACTER ? CivilCalendar.day(date) : (int) Math.max(1, Math.min(day, 31));
+        month == KEEP_CHARACTER ? CivilCalendar.month(date) : inRangeOr(month, 0, 11, 0) + 1;
+    int newDay = day == KEEP_CHARACTER ? CivilCalendar.day(date) : inRangeOr(day, 1, 31, 1);
     newDay = Math.min(newDay, CivilCalendar.lengthOfMonth(newYear, newMonth));
     return CivilCalendar.epochDay(newYear, newMonth, newDay);
+  }
+
+  private static int inRangeOr(long value, int least, int most, int otherwise) {
+    return value < least || value > most ? otherwise : (int) value;
   }
 }
