@@ -16,7 +16,7 @@ import java.security.SecureRandom;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Hello(RpcChannel channel, byte[] random) {
   private static final int MAGIC = 0x4E_59_52_50; // "NYRP" in ASCII
-  private static final byte VERSION = 2;
+  private static final byte VERSION = 3;
   private static final byte CONTROL = 0;
   private static final byte DATA = 1;
   private static final int RANDOM_BYTES = 32;

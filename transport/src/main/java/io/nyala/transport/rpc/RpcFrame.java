@@ -18,10 +18,19 @@ sealed interface RpcFrame {
   /** Returns the result of a call. */
   record Reply(long call, ByteBuffer payload) implements RpcFrame {}
 
-  /** Reports that a call has failed. */
-  record Failure(long call, ErrorCode code, String message) implements RpcFrame {
+  /**
+   * Reports that a call has failed.
+   *
+   * @param origin see {@link NyalaException#origin}. Without it the coordinator would show the
+   *     error of a view or a policy to a user who may not see what is behind them
+   */
+  record Failure(long call, ErrorCode code, String message, String origin) implements RpcFrame {
+    Failure(long call, ErrorCode code, String message) {
+      this(call, code, message, "");
+    }
+
     NyalaException toException() {
-      return new NyalaException(code, message);
+      return new NyalaException(code, message).from(origin);
     }
   }
 
@@ -47,11 +56,14 @@ sealed interface RpcFrame {
     }
     if (this instanceof Failure failure) {
       byte[] code = failure.code().name().getBytes(StandardCharsets.US_ASCII);
-      return ByteBuffer.allocate(10 + code.length)
+      byte[] origin = failure.origin().getBytes(StandardCharsets.UTF_8);
+      return ByteBuffer.allocate(14 + code.length + origin.length)
           .put((byte) 3)
           .putLong(failure.call())
           .put((byte) code.length)
           .put(code)
+          .putInt(origin.length)
+          .put(origin)
           .flip();
     }
     return ByteBuffer.allocate(9).put((byte) (this instanceof Ping ? 4 : 5)).putLong(0).flip();
@@ -84,8 +96,9 @@ sealed interface RpcFrame {
       case 2 -> new Reply(call, buffer.slice());
       case 3 -> {
         String code = readName(buffer);
+        String origin = readOrigin(buffer);
         yield new Failure(
-            call, parseErrorCode(code), StandardCharsets.UTF_8.decode(buffer).toString());
+            call, parseErrorCode(code), StandardCharsets.UTF_8.decode(buffer).toString(), origin);
       }
       case 4 -> new Ping();
       case 5 -> new Pong();
@@ -101,6 +114,16 @@ sealed interface RpcFrame {
     byte[] bytes = new byte[length];
     buffer.get(bytes);
     return new String(bytes, StandardCharsets.US_ASCII);
+  }
+
+  private static String readOrigin(ByteBuffer buffer) throws MalformedFrameException {
+    int length = buffer.remaining() < Integer.BYTES ? -1 : buffer.getInt();
+    if (length < 0 || length > buffer.remaining()) {
+      throw new MalformedFrameException("invalid length of an origin: " + length + " bytes");
+    }
+    byte[] bytes = new byte[length];
+    buffer.get(bytes);
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static ErrorCode parseErrorCode(String name) {

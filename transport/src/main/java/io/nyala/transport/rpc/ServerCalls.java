@@ -86,7 +86,8 @@ final class ServerCalls extends SimpleChannelInboundHandler<RpcFrame> {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     if (cause instanceof NyalaException known) {
-      return new RpcFrame.Failure(request.call(), known.code(), String.valueOf(known.getMessage()));
+      return new RpcFrame.Failure(
+          request.call(), known.code(), String.valueOf(known.getMessage()), known.origin());
     }
     LOG.error("call {} of {} failed", request.method(), caller.principal(), cause);
     return new RpcFrame.Failure(

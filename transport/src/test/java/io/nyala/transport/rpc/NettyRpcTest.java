@@ -113,6 +113,9 @@ final class NettyRpcTest {
               case "known" ->
                   CompletableFuture.failedFuture(
                       new NyalaException(ErrorCode.MEMORY_LIMIT, "too much"));
+              case "inView" ->
+                  CompletableFuture.failedFuture(
+                      new NyalaException(ErrorCode.SEMANTIC_ERROR, "secret").from("view d.grün"));
               case "huge" ->
                   CompletableFuture.completedFuture(ByteBuffer.allocate(OPTIONS.recordBytes()));
               default -> throw new IllegalStateException("secret detail");
@@ -225,6 +228,18 @@ final class NettyRpcTest {
               CompletableFuture.delayedExecutor(SILENCE_SECONDS, TimeUnit.SECONDS));
       assertThat(held.get(LIMIT_SECONDS, TimeUnit.SECONDS).remaining()).isEqualTo(3);
       later.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  /** The coordinator redacts an error by its origin, also if a failed fetch of pages reports it. */
+  @Test
+  void carriesTheViewFromWhichAnErrorComes() throws Exception {
+    try (RpcClient client = client()) {
+      assertThat(failure(() -> client.call(RpcChannel.DATA, "inView", ByteBuffer.allocate(0))))
+          .hasMessage("secret")
+          .hasFieldOrPropertyWithValue("origin", "view d.grün");
+      assertThat(failure(() -> client.call(RpcChannel.DATA, "known", ByteBuffer.allocate(0))))
+          .hasFieldOrPropertyWithValue("origin", "");
     }
   }
 

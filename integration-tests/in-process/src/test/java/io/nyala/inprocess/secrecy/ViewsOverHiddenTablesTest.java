@@ -64,6 +64,12 @@ final class ViewsOverHiddenTablesTest {
         "create view constant as select a, 'x' rlike 'constant7(' as found from patterns",
         "create view quantiles as select percentile(a, a * 7) p from patterns",
         "create view places as select percentile(a, a * 7) over () p from patterns",
+        "create view asserted as select assert_true(a > 1) x from patterns",
+        "create view asserted_sum as select assert_true(sum(a) > 5) x from patterns",
+        "create view asserted_join as select p.a from patterns p join patterns q"
+            + " on p.a = q.a and assert_true(p.a + q.a > 3) is null",
+        "create view exploded as select x from patterns"
+            + " lateral view explode(split('a', concealed)) e as x",
         "create view scalars as select (select a from patterns) s from staff",
         "create view compared as select a from patterns"
             + " where concealed = (select concealed from patterns)",
@@ -148,6 +154,10 @@ final class ViewsOverHiddenTablesTest {
         "on_computed",
         "quantiles",
         "places",
+        "asserted",
+        "asserted_sum",
+        "asserted_join",
+        "exploded",
         "scalars",
         "compared",
         "correlated"
