@@ -14,6 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.xml.XMLConstants;
+import javax.xml.namespace.QName;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -93,6 +94,12 @@ public final class XmlPath {
   /** An always-true predicate. Reading its variable checks whether the query was cancelled. */
   private static final String GUARD = "[$running]";
 
+  /** Number of nodes that the evaluator adds to its own index in a fraction of a second. */
+  private static final int EASY_NODES = 100_000;
+
+  /** Visits each node of the document with a check for cancellation, and selects none. */
+  private static final String INDEXING = "/descendant::node()[not($running)]";
+
   /**
    * Matches the parts of a path that can cause a nested loop over the nodes: a predicate, a step to
    * the parent, and a step after {@code //} or a named axis (XPath 1.0, sections 2 and 3.7). Group
@@ -135,6 +142,7 @@ public final class XmlPath {
     List<String> values = new ArrayList<>();
     if (evaluate(document, path, XPathConstants.NODESET, context) instanceof NodeList nodes) {
       for (int i = 0; i < nodes.getLength(); i++) {
+        cancellation.check();
         String value = nodes.item(i).getNodeValue();
         if (value != null) {
           values.add(value);
@@ -145,17 +153,18 @@ public final class XmlPath {
   }
 
   private @Nullable Object evaluate(
-      ByteRange document,
-      ByteRange path,
-      javax.xml.namespace.QName type,
-      EvaluationContext context) {
+      ByteRange document, ByteRange path, QName type, EvaluationContext context) {
     if (document.length == 0 || path.length == 0) {
       return null;
     }
     XPathExpression expression = compileIfChanged(path);
     int nodes = countNodes(document);
-    if (canTakeLong(nodes, document.length)) {
+    boolean needsGuards = canTakeLong(nodes, document.length);
+    if (needsGuards) {
       expression = compileCancellable(path);
+    }
+    if (nodes > EASY_NODES) {
+      expression = withIndexing(path, needsGuards, type, expression);
     }
     cancellation = context.cancellation();
     Document parsed = parse(document.toString());
@@ -228,11 +237,41 @@ public final class XmlPath {
   private XPathExpression compileCancellable(ByteRange path) {
     XPathExpression current = guarded;
     if (current == null) {
-      String text = LOOP.matcher(rewritten.path()).replaceAll(XmlPath::addGuard);
-      current = compile(text, path, true);
+      current = compile(guardedText(), path, true);
       guarded = current;
     }
     return current;
+  }
+
+  private String guardedText() {
+    return LOOP.matcher(rewritten.path()).replaceAll(XmlPath::addGuard);
+  }
+
+  /**
+   * Returns an expression with the path's result that visits all nodes first. The evaluator adds
+   * nodes to an index when a step passes them. That takes most of the time for a large document,
+   * and a step passes no guard for nodes that it does not select.
+   *
+   * @param plain the result if the longer expression exceeds the JDK's limits
+   */
+  private XPathExpression withIndexing(
+      ByteRange path, boolean withGuards, QName type, XPathExpression plain) {
+    String text = withGuards ? guardedText() : path.toString();
+    String form;
+    if (type.equals(XPathConstants.STRING)) {
+      form = "concat(%s, %s)";
+    } else if (type.equals(XPathConstants.NUMBER)) {
+      form = "-count(%s) + number(%s)"; // adding a negative zero keeps the sign of a zero
+    } else if (type.equals(XPathConstants.BOOLEAN)) {
+      form = "boolean(%s) or boolean(%s)";
+    } else {
+      form = "%s | (%s)";
+    }
+    try {
+      return compile(form.formatted(INDEXING, text), path, true);
+    } catch (NyalaException e) {
+      return plain;
+    }
   }
 
   private static String addGuard(MatchResult loop) {
@@ -334,6 +373,8 @@ public final class XmlPath {
         DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
         factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
         factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+        // otherwise nodes are created during the evaluation, all children of an element at once
+        factory.setFeature("http://apache.org/xml/features/dom/defer-node-expansion", false);
         factory.setExpandEntityReferences(false);
         parser = factory.newDocumentBuilder();
         parser.setErrorHandler(SILENT);

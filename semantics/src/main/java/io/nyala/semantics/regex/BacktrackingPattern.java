@@ -14,8 +14,17 @@ import org.jspecify.annotations.Nullable;
  * expression. Otherwise the expression runs unchanged. Not thread-safe.
  */
 final class BacktrackingPattern {
-  /** Maximum length of an expression. Compilation cannot be interrupted. */
-  private static final int MAX_LENGTH = 65_536;
+  /** Expressions up to this length compile in a fraction of a second, whatever they contain. */
+  private static final int SHORT_LENGTH = 65_536;
+
+  /**
+   * Maximum length of an expression; no statement can hold a longer literal. Compilation cannot be
+   * interrupted.
+   */
+  private static final int MAX_LENGTH = 1 << 22;
+
+  /** Maximum of a long expression's length times {@link CheckpointWriter.Estimate#passes}. */
+  private static final long MAX_COMPILER_STEPS = 50_000_000L;
 
   /**
    * Java prepares a Boyer-Moore search for an expression that starts with plain characters, in
@@ -64,22 +73,10 @@ final class BacktrackingPattern {
    * @throws NyalaException SEMANTIC_ERROR if the expression is too long
    */
   BacktrackingPattern(String source, int flags) {
-    if (source.length() > MAX_LENGTH) {
-      throw new NyalaException(
-          ErrorCode.SEMANTIC_ERROR,
-          "A regular expression has more than "
-              + MAX_LENGTH
-              + " characters. Divide it into several expressions");
-    }
     this.source = source;
     this.flags = flags;
     this.plain = compile(source);
-    CheckpointWriter.Estimate estimate;
-    try {
-      estimate = CheckpointWriter.estimate(source);
-    } catch (StackOverflowError e) {
-      throw tooComplex(e);
-    }
+    CheckpointWriter.Estimate estimate = estimate(source);
     this.normalizes = estimate.normalizes();
     double positions = MAX_STEPS_WITHOUT_READ / estimate.steps();
     this.maxPlainLength = positions >= MIN_POSITIONS ? (long) positions : -1;
@@ -87,6 +84,11 @@ final class BacktrackingPattern {
 
   String source() {
     return source;
+  }
+
+  /** Returns whether only the limits of this class bound the time to compile the expression. */
+  boolean isLong() {
+    return source.length() > SHORT_LENGTH;
   }
 
   int groupCount() {
@@ -129,7 +131,30 @@ final class BacktrackingPattern {
     }
   }
 
+  private static CheckpointWriter.Estimate estimate(String expression) {
+    try {
+      return CheckpointWriter.estimate(expression);
+    } catch (StackOverflowError e) {
+      throw tooComplex(e);
+    }
+  }
+
+  private static void requireQuickCompilation(String expression) {
+    if (expression.length() > MAX_LENGTH
+        || (long) expression.length() * estimate(expression).passes() > MAX_COMPILER_STEPS) {
+      throw new NyalaException(
+          ErrorCode.SEMANTIC_ERROR,
+          "A regular expression is too long to be compiled. It may have "
+              + MAX_LENGTH
+              + " characters, and fewer if it has many repetitions, lookbehinds or nested groups."
+              + " Divide it into several expressions");
+    }
+  }
+
   private Pattern compile(String expression) {
+    if (isLong()) {
+      requireQuickCompilation(expression);
+    }
     if (expression.length() <= MAX_BOYER_MOORE_LENGTH) {
       return Pattern.compile(expression, flags);
     }

@@ -30,8 +30,11 @@ final class CheckpointWriter {
    *
    * @param steps an upper bound of the steps without a read, for one start position
    * @param normalizes whether the expression has the flag {@code c}, canonical equivalence
+   * @param passes how often Java's compiler may go over one part of the expression. It examines a
+   *     repeated group again for each group around it, and reads the rest of the expression at each
+   *     lookbehind
    */
-  record Estimate(double steps, boolean normalizes) {}
+  record Estimate(double steps, boolean normalizes, int passes) {}
 
   /**
    * Upper bounds for a part of an expression.
@@ -73,6 +76,8 @@ final class CheckpointWriter {
   private int position;
   private int copiedLength;
   private int depth;
+  private int maxDepth;
+  private int lookbehinds;
   private int groupCount;
   private boolean hasOuterChoice;
   private boolean ignoresWhitespace;
@@ -84,9 +89,11 @@ final class CheckpointWriter {
     this.target = target;
   }
 
+  /** Also accepts an invalid expression, and then estimates the part before the mistake. */
   static Estimate estimate(String expression) {
     CheckpointWriter reader = new CheckpointWriter(expression, null);
-    return new Estimate(reader.readAlternatives().steps(), reader.normalizes);
+    double steps = reader.readAlternatives().steps();
+    return new Estimate(steps, reader.normalizes, 1 + reader.maxDepth + reader.lookbehinds);
   }
 
   /** Returns an expression with checkpoints that has the same matches and groups. */
@@ -295,6 +302,8 @@ final class CheckpointWriter {
     }
     insertCheckpoint();
     depth++;
+    maxDepth = Math.max(maxDepth, depth);
+    lookbehinds += behind ? 1 : 0;
     Part body = readAlternatives();
     depth--;
     skipPast(')');

@@ -64,7 +64,8 @@ public final class RegularExpression {
             backtracking(current, new GuardedText(value, cancellation, stepLimit)));
       } catch (TooManyStepsException | StackOverflowError e) {
         firstAttemptExceededLimit = true;
-        linear = LinearPattern.of(current.source());
+        // nothing bounds the time in which RE2/J compiles a long expression
+        linear = current.isLong() ? null : LinearPattern.of(current.source());
       }
     }
     LinearPattern other = linear;
@@ -117,7 +118,9 @@ public final class RegularExpression {
       String text,
       CancellationToken cancellation,
       Function<TextMatches, T> consumer) {
-    long limit = MAX_STEPS + MAX_STEPS_PER_CHARACTER * text.length();
+    // a long list of alternatives is tried as a whole at each position
+    long perCharacter = pattern.isLong() ? pattern.source().length() : MAX_STEPS_PER_CHARACTER;
+    long limit = MAX_STEPS + perCharacter * text.length();
     return matchWithStepLimit(
         text, cancellation, limit, guarded -> consumer.apply(backtracking(pattern, guarded)));
   }

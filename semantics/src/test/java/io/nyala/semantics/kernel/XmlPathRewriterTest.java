@@ -94,6 +94,33 @@ class XmlPathRewriterTest {
     assertCancellable("<a>" + "x".repeat(2_000_000) + "</a>", "a");
   }
 
+  /** The text is too short for the parser to check for cancellation. */
+  @Test
+  void stepsOverManyNodesNoticeACancellation() {
+    assertCancellable("<a>" + "<b/>".repeat(101_000) + "</a>", "a/c");
+  }
+
+  @Test
+  void documentsWithManyNodesKeepTheirAnswers() {
+    String text = "<a><c>0</c><d>x</d><c>7</c>" + "<b/>".repeat(101_000) + "</a>";
+    ByteRange document = bytes(text);
+    EvaluationContext context = new EvaluationContext(Instant.EPOCH, ZoneOffset.UTC, "u", 1);
+    XmlPath xml = new XmlPath();
+    assertThat(xml.string(document, bytes("a/d | a/c"), context)).isEqualTo("0");
+    assertThat(xml.number(document, bytes("-a/c"), context)).isEqualTo(Double.valueOf(-0.0));
+    assertThat(xml.number(document, bytes("count(//c[. > 1])"), context)).isEqualTo(1.0);
+    assertThat(xml.truth(document, bytes("a/none"), context)).isFalse();
+    assertThat(xml.values(document, bytes("a/d/text() | a/c/text()"), context))
+        .containsExactly("0", "x", "7");
+    assertThat(xml.values(document, bytes("(//c)[last()]/text()"), context)).containsExactly("7");
+    assertThatThrownBy(() -> xml.values(document, bytes("count(a)"), context))
+        .hasMessageContaining("cannot be evaluated");
+  }
+
+  private static ByteRange bytes(String text) {
+    return ByteRange.ofLiteral(text.getBytes(StandardCharsets.UTF_8));
+  }
+
   @Test
   void longPathsAreRefused() {
     assertThatThrownBy(() -> evaluate("<a/>", "concat(" + "1,".repeat(200_000) + "1)"))

@@ -17,7 +17,10 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,9 +131,29 @@ class CheckpointWriterTest {
   }
 
   @Test
-  void longExpressionsAreRefused() {
-    String expression = "a".repeat(300_000);
-    String message = "more than 65536 characters";
+  void longListsOfWordsAreMatched() {
+    String words =
+        IntStream.range(0, 30_000).mapToObj(i -> "<w" + i + ">").collect(Collectors.joining("|"));
+    assertThat(words.length()).isGreaterThan(250_000);
+    assertThat(find("x".repeat(100) + "<w29999>", words)).isTrue();
+    assertThat(find("<w30000>", words)).isFalse();
+    assertThat(RegularExpression.fits(words, "<W7>")).isTrue();
+    assertThat(find("a".repeat(300_001), "a".repeat(300_000))).isTrue();
+    assertThatThrownBy(() -> findCancelled("x".repeat(100), words)).hasMessage("ended");
+    assertThatThrownBy(() -> find("a", words + "|[(\\")).hasMessageContaining("Invalid regular");
+  }
+
+  static Stream<Named<String>> slowToCompile() {
+    return Stream.of(
+        Named.of("long", "a".repeat(5_000_000)),
+        Named.of("lookbehinds", "(?<=a)|".repeat(20_000)),
+        Named.of("nested", "(?:".repeat(200) + "a|".repeat(200_000) + ")*".repeat(200)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("slowToCompile")
+  void expressionsThatTakeLongToCompileAreRefused(String expression) {
+    String message = "too long to be compiled";
     assertThatThrownBy(() -> find("a", expression)).hasMessageContaining(message);
     assertThatThrownBy(() -> RegularExpression.fits(expression, "a")).hasMessageContaining(message);
     assertThatThrownBy(() -> RegularExpression.countGroups(expression))
