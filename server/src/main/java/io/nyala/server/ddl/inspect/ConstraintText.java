@@ -94,10 +94,12 @@ final class ConstraintText {
   }
 
   /**
-   * Returns the ALTER TABLE statements that create the constraints again. Leaves out constraints
-   * without RELY, as Hive does.
+   * Returns the ALTER TABLE statements that create the constraints again. Leaves out disabled
+   * constraints without RELY, as Hive does.
+   *
+   * @param tableName the name that CREATE TABLE has, so that all statements mean the same table
    */
-  List<String> statements() {
+  List<String> statements(String tableName) {
     List<String> statements = new ArrayList<>();
     for (Kind kind :
         List.of(
@@ -108,14 +110,15 @@ final class ConstraintText {
             Kind.CHECK,
             Kind.NOT_NULL)) {
       constraints.stream()
-          .filter(constraint -> constraint.kind() == kind && constraint.rely())
-          .map(this::formatStatement)
+          .filter(constraint -> constraint.kind() == kind)
+          .filter(constraint -> constraint.rely() || constraint.enabled())
+          .map(constraint -> formatStatement(tableName, constraint))
           .forEach(statements::add);
     }
     return statements;
   }
 
-  private String formatStatement(Constraint constraint) {
+  private String formatStatement(String tableName, Constraint constraint) {
     String what =
         switch (constraint.kind()) {
           case PRIMARY_KEY ->
@@ -141,10 +144,10 @@ final class ConstraintText {
           case NOT_NULL -> changeColumnClause(constraint, "NOT NULL");
         };
     return "ALTER TABLE "
-        + quoteName(table.name())
+        + tableName
         + what
         + (constraint.enabled() ? " ENABLE" : " DISABLE")
-        + " NOVALIDATE RELY;";
+        + (constraint.rely() ? " NOVALIDATE RELY;" : " NOVALIDATE NORELY;");
   }
 
   private static String addConstraintClause(Constraint constraint, String what) {
@@ -173,7 +176,9 @@ final class ConstraintText {
   }
 
   private static String quoteName(TableName name) {
-    return "`" + name.database() + "`.`" + name.table() + "`";
+    return CreateTableText.quoteName(name.database())
+        + "."
+        + CreateTableText.quoteName(name.table());
   }
 
   private static String quoteNames(List<String> columns) {

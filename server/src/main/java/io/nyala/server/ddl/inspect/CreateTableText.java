@@ -8,6 +8,7 @@ import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -34,22 +36,27 @@ final class CreateTableText {
    *
    * @param written the table's name as the user wrote it; the lines contain the database only if
    *     this name does
+   * @param skew the SKEWED BY clause, if the user may see its values
    */
-  static List<String> of(TableSnapshot table, QualifiedName written) {
+  static List<String> of(TableSnapshot table, QualifiedName written, NewTable.Skew skew) {
     CreateTableText text = new CreateTableText();
-    String name =
-        (written.database().map(database -> quoteName(database) + ".").orElse("")
-                + quoteName(written.table()))
-            .toLowerCase(Locale.ROOT);
+    String name = formatName(written);
     if (table.isView()) {
       text.lines.add("CREATE VIEW " + name + " AS " + table.viewText().orElse(""));
     } else {
-      text.appendTable(table, name);
+      text.appendTable(table, name, skew);
     }
     return text.lines;
   }
 
-  private void appendTable(TableSnapshot table, String name) {
+  /** Returns the name of a table in back quotes, with its database if the user wrote one. */
+  static String formatName(QualifiedName written) {
+    return (written.database().map(database -> quoteName(database) + ".").orElse("")
+            + quoteName(written.table()))
+        .toLowerCase(Locale.ROOT);
+  }
+
+  private void appendTable(TableSnapshot table, String name, NewTable.Skew skew) {
     String external = table.kind() == TableKind.EXTERNAL_TABLE ? "EXTERNAL " : "";
     String temporary = TemporaryMetastore.keeps(table.name()) ? "TEMPORARY " : "";
     lines.add("CREATE " + temporary + external + "TABLE " + name + "(");
@@ -63,6 +70,9 @@ final class CreateTableText {
       appendColumns(table.partitionColumns(), ")");
     }
     table.buckets().ifPresent(this::appendBuckets);
+    if (!skew.columns().isEmpty()) {
+      appendSkew(skew);
+    }
     lines.add("ROW FORMAT SERDE ");
     boolean properties =
         table.storage().serdeProperties().size() > 1
@@ -110,6 +120,15 @@ final class CreateTableText {
       lines.set(last, lines.get(last) + " ");
     }
     lines.add("INTO " + buckets.count() + " BUCKETS");
+  }
+
+  private void appendSkew(NewTable.Skew skew) {
+    lines.add("SKEWED BY " + formatList(skew.columns(), CreateTableText::quoteName));
+    lines.add("  ON " + formatList(skew.values(), row -> formatList(row, CreateTableText::quote)));
+  }
+
+  private static <T> String formatList(List<T> items, Function<T, String> format) {
+    return items.stream().map(format).collect(Collectors.joining(",", "(", ")"));
   }
 
   static String quoteName(String identifier) {

@@ -30,6 +30,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.model.Constraint;
+import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.metastore.model.TableSummary;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
 import io.nyala.storage.partition.PartitionNames;
@@ -217,11 +218,15 @@ final class ShowStatements {
     return CatalogTask.rows(
         TextRows.schema("createtab_stmt"),
         rows -> {
-          List<String> lines = new ArrayList<>(CreateTableText.of(table, statement.table()));
+          List<String> lines =
+              new ArrayList<>(
+                  CreateTableText.of(table, statement.table(), visibleSkew(context, table)));
           if (!table.isView()) {
             List<Constraint> known =
                 ConstraintStatements.visibleConstraints(context, constraints.of(table.name()));
-            List<String> following = new ConstraintText(table, known).statements();
+            List<String> following =
+                new ConstraintText(table, known)
+                    .statements(CreateTableText.formatName(statement.table()));
             if (!following.isEmpty()) {
               lines.set(lines.size() - 1, lines.get(lines.size() - 1) + ";");
               lines.addAll(following);
@@ -229,6 +234,17 @@ final class ShowStatements {
           }
           lines.forEach(rows::add);
         });
+  }
+
+  /** Returns SKEWED BY only to users who may read the whole table, because it holds its values. */
+  private NewTable.Skew visibleSkew(StatementContext context, TableSnapshot table) {
+    if (table.isView() || !context.readsAllUnchanged(table)) {
+      return NewTable.Skew.NONE;
+    }
+    return metastore
+        .cached(table.name())
+        .map(stored -> stored.details().skew())
+        .orElse(NewTable.Skew.NONE);
   }
 
   CompiledStatement showProperties(

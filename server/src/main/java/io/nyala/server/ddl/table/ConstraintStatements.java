@@ -15,6 +15,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.storage.metastore.ConstraintStore;
+import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.Constraint;
 import java.util.List;
 import java.util.Locale;
@@ -59,11 +60,15 @@ public final class ConstraintStatements {
   }
 
   /**
-   * Returns the constraint that ALTER TABLE … CHANGE COLUMN adds. Existing rows are not checked.
+   * Returns the constraint that ALTER TABLE … CHANGE COLUMN adds. Existing rows are not checked. A
+   * table that was created without EXTERNAL can get it although the metastore calls it external;
+   * SHOW CREATE TABLE states the constraints of such a table in this way.
    */
   public static Constraint columnConstraint(
       StatementContext context, TableSnapshot table, TableConstraint stated) {
-    if (stated.enabled() && table.kind() == TableKind.EXTERNAL_TABLE) {
+    if (stated.enabled()
+        && table.kind() == TableKind.EXTERNAL_TABLE
+        && !CatalogEditor.isTranslatedToExternal(table)) {
       throw externalTableError();
     }
     return toConstraint(context, table.name(), stated);

@@ -532,6 +532,11 @@ public final class CatalogEditor {
    * table.
    */
   public static boolean isDirectoryRenamedWithTable(TableSnapshot table) {
+    return isTranslatedToExternal(table);
+  }
+
+  /** Returns whether this external table was created without the word EXTERNAL. */
+  public static boolean isTranslatedToExternal(TableSnapshot table) {
     return "true".equalsIgnoreCase(table.parameters().get(TRANSLATED));
   }
 
