@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,9 @@ public final class Operation {
   private final OperationStateMachine states;
   private final OperationLog log = new OperationLog();
   private final CancellationToken cancellation = new CancellationToken();
+  private final CompletableFuture<Optional<NyalaException>> compilation = new CompletableFuture<>();
 
+  private volatile boolean resultSetExpected;
   private volatile QueryProgress progress = new QueryProgress(List.of());
   private volatile @Nullable QueryProfile profile;
   private volatile long modifiedRows = -1;
@@ -148,24 +151,30 @@ public final class Operation {
   }
 
   /**
-   * Waits until the statement is compiled.
-   *
-   * @throws NyalaException the statement's failure, if it has failed by then
+   * Returns whether the operation has a result set. For a statement that is not compiled, the
+   * answer follows from its keywords.
    */
-  Operation awaitCompiled() {
-    try {
-      states.awaitCompiled();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NyalaException(ErrorCode.CANCELED, "The server is stopping", e);
+  public boolean hasResultSet() {
+    return spool != null || resultSetExpected;
+  }
+
+  /**
+   * Waits until the statement is compiled, and returns the schema of its result.
+   *
+   * @throws NyalaException the error of the compilation
+   */
+  public Optional<ResultSchema> awaitSchema() {
+    if (kind == OperationKind.STATEMENT) {
+      boolean unused = Compilations.await(compilation, Long.MAX_VALUE);
+      compilation
+          .join()
+          .ifPresent(
+              failure -> {
+                throw new NyalaException(
+                    failure.code(), String.valueOf(failure.getMessage()), failure);
+              });
     }
-    failure()
-        .ifPresent(
-            failure -> {
-              throw new NyalaException(
-                  failure.code(), String.valueOf(failure.getMessage()), failure);
-            });
-    return this;
+    return schema();
   }
 
   /**
@@ -193,11 +202,11 @@ public final class Operation {
               throw new NyalaException(
                   failure.code(), String.valueOf(failure.getMessage()), failure);
             });
-    if (rows == null) {
+    if (rows == null && !resultSetExpected) {
       throw new NyalaException(
           ErrorCode.INVALID_HANDLE, "The operation " + id + " has no result set");
     }
-    if (!states.state().isFetchable()) {
+    if (rows == null || !states.state().isFetchable()) {
       throw new NyalaException(
           ErrorCode.INVALID_HANDLE,
           "Expected state FINISHED, but found " + states.state() + " of operation " + id);
@@ -265,6 +274,16 @@ public final class Operation {
 
   CancellationToken cancellation() {
     return cancellation;
+  }
+
+  /** Completes when a statement has been started, or with the error that has prevented that. */
+  CompletableFuture<Optional<NyalaException>> compilation() {
+    return compilation;
+  }
+
+  /** Stores what the client is told about the result set before the statement is compiled. */
+  void expectResultSet(boolean expected) {
+    resultSetExpected = expected;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.nyala.server.operation;
 
 import io.nyala.spi.config.ConfigKey;
 import io.nyala.spi.config.SiteConfiguration;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -12,9 +13,10 @@ import java.util.List;
  * @param running statements that run at the same time
  * @param waiting statements that may wait for a running one to end
  * @param ended operations of one session that have ended and are not closed
+ * @param handleDelay how long an asynchronous request waits for the compilation of its statement
  */
 public record OperationLimits(
-    long spoolBytes, long pageBytes, int running, int waiting, int ended) {
+    long spoolBytes, long pageBytes, int running, int waiting, int ended, Duration handleDelay) {
   private static final int DEFAULT_ENDED = 1_000;
 
   public static final ConfigKey<Long> SPOOL_BYTES =
@@ -62,12 +64,23 @@ public record OperationLimits(
               + " closed; beyond this number, or beyond 16 million characters of texts and logs,"
               + " the oldest are closed.");
 
-  public static final List<ConfigKey<?>> KEYS =
-      List.of(SPOOL_BYTES, PAGE_BYTES, RUNNING, WAITING, ENDED);
+  public static final ConfigKey<Integer> HANDLE_DELAY =
+      ConfigKey.integer(
+          "nyala.operation.handle.delay",
+          500,
+          0,
+          3_600_000,
+          "milliseconds",
+          "How long ExecuteStatement waits for the compilation of an asynchronous statement. After"
+              + " this time the client gets the handle, with which it can cancel the statement, and"
+              + " errors of the compilation come with the status.");
 
-  /** Uses the default limit for ended operations. */
+  public static final List<ConfigKey<?>> KEYS =
+      List.of(SPOOL_BYTES, PAGE_BYTES, RUNNING, WAITING, ENDED, HANDLE_DELAY);
+
+  /** Uses the default limit for ended operations, and returns handles after the compilation. */
   public OperationLimits(long spoolBytes, long pageBytes, int running, int waiting) {
-    this(spoolBytes, pageBytes, running, waiting, DEFAULT_ENDED);
+    this(spoolBytes, pageBytes, running, waiting, DEFAULT_ENDED, Duration.ofDays(1));
   }
 
   public static OperationLimits from(SiteConfiguration configuration) {
@@ -76,6 +89,7 @@ public record OperationLimits(
         configuration.get(PAGE_BYTES),
         configuration.get(RUNNING),
         configuration.get(WAITING),
-        configuration.get(ENDED));
+        configuration.get(ENDED),
+        Duration.ofMillis(configuration.get(HANDLE_DELAY)));
   }
 }

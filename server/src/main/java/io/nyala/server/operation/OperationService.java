@@ -67,6 +67,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private final RetriedStatements retriedStatements = new RetriedStatements();
   private final QueryJournal journal = new QueryJournal();
   private final EndedOperations endedOperations;
+  private final Compilations compilations;
   private final ThreadPoolExecutor threads;
   private final ScheduledExecutorService timer;
 
@@ -82,6 +83,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     this.endedOperations =
         new EndedOperations(
             limits.ended(), Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CHARACTER);
+    this.compilations = new Compilations(limits);
     this.threads =
         ThreadPool.of(
             limits.running(), limits.waiting(), DaemonThreads.numbered("nyala-statement-", 1));
@@ -101,8 +103,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /**
-   * Compiles a statement on the calling thread, then runs it on a thread of the pool. A
-   * cancellation interrupts the compilation.
+   * Compiles a statement, then runs it on a thread of the pool. A cancellation interrupts the
+   * compilation. An asynchronous request waits for the compilation only as long as {@link
+   * OperationLimits#handleDelay}; a later error becomes the failure of the operation.
    *
    * @return the new operation; for a retried request, the operation of the first request
    * @throws NyalaException if a setting is refused, if the statement does not compile, or, for a
@@ -119,19 +122,54 @@ public final class OperationService implements RunningQueries, AutoCloseable {
         LOG.info(
             "the client has sent the request for query {} again and gets the same operation",
             first.queryId());
-        return first.awaitCompiled();
+        return awaitHandle(first, request);
       }
     }
-    register(operation);
-    LOG.info("query {} of {} has started", queryId, session.identity().user());
     try {
+      register(operation);
+      LOG.info("query {} of {} has started", queryId, session.identity().user());
       scheduleTimeout(operation, scope.settings(), request.timeout());
+      boolean unused =
+          operation
+              .cancellation()
+              .runInterruptibly(
+                  () -> {
+                    compilations.awaitPrevious(operation);
+                    return true;
+                  });
+    } catch (RuntimeException e) {
+      refuse(operation, ClientErrors.callError(e));
+      return awaitHandle(operation, request);
+    }
+    if (request.async()) {
+      compilations.start(() -> compileAndStart(operation, scope));
+      return awaitHandle(operation, request);
+    }
+    compileAndStart(operation, scope);
+    awaitEnd(awaitHandle(operation, request));
+    return operation;
+  }
+
+  /** Returns the operation when its client can get it; closes it if it was refused by then. */
+  private Operation awaitHandle(Operation operation, StatementRequest request) {
+    compilations.awaitHandle(operation, request);
+    Optional<NyalaException> refusal = operation.compilation().getNow(Optional.empty());
+    if (refusal.isPresent()) {
+      close(operation);
+      throw refusal.get();
+    }
+    return operation;
+  }
+
+  private void compileAndStart(Operation operation, SessionWithSettings scope) {
+    try {
       CompiledStatement compiled =
           operation.cancellation().runInterruptibly(() -> compile(operation, scope));
       operation.shortenStatement();
       threads.execute(() -> run(operation, compiled));
+      operation.compilation().complete(Optional.empty());
     } catch (RejectedExecutionException e) {
-      throw refuse(
+      refuse(
           operation,
           new NyalaException(
               ErrorCode.QUEUE_FULL,
@@ -141,23 +179,26 @@ public final class OperationService implements RunningQueries, AutoCloseable {
                   + limits.waiting()
                   + " wait; try again later.",
               e));
-    } catch (RuntimeException e) {
-      throw refuse(
-          operation,
-          session.temporaryTables().withUserNames(ClientErrors.compilationError(queryId, e)));
+    } catch (Throwable e) {
+      NyalaException failure = ClientErrors.compilationError(operation.queryId(), e);
+      refuse(operation, operation.session().temporaryTables().withUserNames(failure));
+      if (e instanceof OutOfMemoryError fatal) {
+        throw fatal;
+      }
     }
-    if (!request.async()) {
-      awaitEnd(operation);
-    }
-    return operation;
   }
 
-  private NyalaException refuse(Operation operation, NyalaException failure) {
-    operation.log().error(String.valueOf(failure.getMessage()));
-    operation.states().fail(failure);
-    logEnd(operation);
-    close(operation);
-    return failure;
+  /** Ends a statement that has not begun to run. */
+  private void refuse(Operation operation, NyalaException failure) {
+    try {
+      operation.log().error(String.valueOf(failure.getMessage()));
+      operation.shortenStatement();
+      operation.states().fail(failure);
+      logEnd(operation);
+      operation.markEnded();
+    } finally {
+      operation.compilation().complete(Optional.of(failure));
+    }
   }
 
   private void awaitEnd(Operation operation) {
@@ -553,8 +594,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /**
-   * Cancels the statement that a session is compiling. No client has a handle for that statement
-   * yet.
+   * Cancels the statement that a session is compiling. Its client may have no handle for that
+   * statement yet.
    */
   public void cancelCompilation(Session session) {
     all().stream()
@@ -586,6 +627,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   @Override
   public void close() {
     all().forEach(this::close);
+    compilations.close();
     threads.shutdownNow();
     timer.shutdownNow();
   }

@@ -102,15 +102,6 @@ final class OperationStateMachine {
     lock.notifyAll();
   }
 
-  /** Waits until the statement is compiled or the operation has ended. */
-  void awaitCompiled() throws InterruptedException {
-    synchronized (lock) {
-      while (state == OperationState.COMPILING) {
-        lock.wait();
-      }
-    }
-  }
-
   /** Waits until rows can be fetched or the operation has ended, for at most {@code timeout}. */
   OperationState awaitRowsOrEnd(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();

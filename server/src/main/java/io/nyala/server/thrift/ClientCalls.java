@@ -10,6 +10,7 @@ import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.StatementRequest;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionRegistry;
+import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.ErrorKind;
@@ -410,16 +411,20 @@ final class ClientCalls implements TCLIService.Iface {
     TGetResultSetMetadataResp response = new TGetResultSetMetadataResp();
     response.setStatus(
         runForStatus(
-            () ->
-                response.setSchema(
-                    TypeDescriptors.schema(
-                        operation(request.getOperationHandle())
-                            .schema()
-                            .orElseThrow(
-                                () ->
-                                    new NyalaException(
-                                        ErrorCode.INVALID_HANDLE,
-                                        "The statement has no result set"))))));
+            () -> {
+              Operation operation = operation(request.getOperationHandle());
+              // a call that was sent together with its statement must not delay the handle
+              Optional<ResultSchema> schema =
+                  Handles.meansLastOperation(request.getOperationHandle())
+                      ? operation.schema()
+                      : operation.awaitSchema();
+              response.setSchema(
+                  TypeDescriptors.schema(
+                      schema.orElseThrow(
+                          () ->
+                              new NyalaException(
+                                  ErrorCode.INVALID_HANDLE, "The statement has no result set"))));
+            }));
     return response;
   }
 

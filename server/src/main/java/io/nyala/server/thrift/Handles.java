@@ -31,7 +31,7 @@ final class Handles {
 
   static TOperationHandle operation(Operation operation) {
     return new TOperationHandle(
-        identifier(operation.id()), type(operation.kind()), operation.schema().isPresent());
+        identifier(operation.id()), type(operation.kind()), operation.hasResultSet());
   }
 
   /**

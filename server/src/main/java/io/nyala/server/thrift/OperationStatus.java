@@ -35,7 +35,9 @@ final class OperationStatus {
     if (operation.endedAtMillis() > 0) {
       response.setOperationCompleted(operation.endedAtMillis());
     }
-    response.setHasResultSet(operation.schema().isPresent());
+    if (state != OperationState.COMPILING) { // executeAsync of Hive's driver polls until it is set
+      response.setHasResultSet(operation.hasResultSet());
+    }
     response.setTaskStatus("[]");
     if (state == OperationState.FINISHED && operation.modifiedRows() >= 0) {
       response.setNumModifiedRows(operation.modifiedRows());

@@ -59,7 +59,7 @@ final class OperationServiceTest {
   private static OperationService service(StatementExecutor executor, int ended) {
     return new OperationService(
         executor,
-        new OperationLimits(1 << 20, 1 << 20, 2, 10, ended),
+        new OperationLimits(1 << 20, 1 << 20, 2, 10, ended, Duration.ofDays(1)),
         ResultMemory.of(MemoryPool.root("results", 1 << 20)),
         Clock.systemUTC());
   }

@@ -9,14 +9,21 @@ import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.parser.AlterStatement.DatabaseChange;
 import io.nyala.planner.parser.AlterStatement.TableChange;
 import io.nyala.planner.parser.Statement;
+import io.nyala.planner.parser.reader.StatementOutline;
+import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.server.statement.EntryFacts;
 import io.nyala.server.statement.StatementTable;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,5 +128,36 @@ final class StatementEntriesTest {
     assertThatThrownBy(() -> statements.requireImpersonationSupport(parse(text)))
         .hasMessageContaining(name)
         .hasMessageContaining("hive.server2.enable.doAs");
+  }
+
+  /** The handle of a statement that is still compiled says whether it has a result set. */
+  @Test
+  void keywordsTellWhetherAStatementReturnsRows() {
+    List<String> texts =
+        new ArrayList<>(
+            List.of(
+                "/* insert */ (select a as `insert`, 'insert\\' insert' from t) -- insert",
+                "with x as (select a, b from u) insert into w select a, b from x",
+                "from u insert into w select a, b",
+                "from u select a",
+                "explain insert into u values (1, 'x')"));
+    statements.entries().forEach(entry -> entry.forms().forEach(form -> texts.add(form.example())));
+    int compared = 0;
+    for (String text : texts) {
+      Optional<Boolean> expected = StatementOutline.returnsRows(text);
+      if (parse(text) instanceof Statement.QueryStatement) {
+        assertThat(expected).as(text).contains(true);
+      } else if (expected.isPresent()) {
+        try {
+          assertThat(probe.compile(text, new TestAccessControl()).schema().isPresent())
+              .as(text)
+              .isEqualTo(expected.get());
+          compared++;
+        } catch (NyalaException e) {
+          assertThat(e.code()).as(text).isNotEqualTo(ErrorCode.PARSE_ERROR);
+        }
+      }
+    }
+    assertThat(compared).isGreaterThan(texts.size() / 2);
   }
 }

@@ -2,9 +2,11 @@ package io.nyala.server.thrift;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.server.operation.OperationLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -145,6 +147,27 @@ final class JdbcClientsTest {
         .contains("|sales|orders|id|")
         .contains("|sales|recent|price|")
         .doesNotContain("|day|");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.1.3", "4.0.1"})
+  void driversCancelACompilationAndGetItsLateResults(String version) throws Exception {
+    try (TestEndpoint early =
+        new TestEndpoint(new OperationLimits(1 << 20, 1 << 20, 10, 10, 100, Duration.ZERO))) {
+      String url = url("").replace(":" + endpoint.port(), ":" + early.port());
+      assertThat(
+              client.run(
+                  version,
+                  client.keytabLogin("alice"),
+                  url,
+                  "@cancelCompilation",
+                  "select 1",
+                  "insert",
+                  "missing"))
+          .contains("> @cancelCompilation\nERROR 01000 ")
+          .contains("> select 1\n_c0:int\n1\n> insert\nupdated ")
+          .contains("ERROR 42S02 10001 Error while compiling statement: FAILED: ");
+    }
   }
 
   @Test

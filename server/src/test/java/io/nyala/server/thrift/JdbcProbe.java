@@ -1,11 +1,13 @@
 package io.nyala.server.thrift;
 
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 
 /**
  * Runs in a process of its own with one driver on its class path: connects to the first argument
@@ -64,6 +66,7 @@ final class JdbcProbe {
                   .getMetaData()
                   .getCrossReference(null, "sales", "orders", null, "sales", "orders"));
       case "@cancel" -> cancel(connection);
+      case "@cancelCompilation" -> cancelCompilation(connection);
       case "@timeout" -> timeout(connection);
       default -> execute(connection, what);
     }
@@ -90,6 +93,27 @@ final class JdbcProbe {
           Thread.currentThread().interrupt();
         }
       }
+    }
+  }
+
+  /** Cancels once the driver has the handle, which it shows by returning a line of the log. */
+  private static void cancelCompilation(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      Thread canceller =
+          new Thread(
+              () -> {
+                try {
+                  Method log = statement.getClass().getMethod("getQueryLog");
+                  while (((List<?>) log.invoke(statement)).isEmpty()) {
+                    Thread.onSpinWait();
+                  }
+                  statement.cancel();
+                } catch (ReflectiveOperationException | SQLException e) {
+                  System.out.println("cannot cancel: " + e);
+                }
+              });
+      canceller.start();
+      statement.execute("select forever");
     }
   }
 

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 
 /** Understands a handful of fixed texts, so that the endpoint can be tested without a planner. */
 final class ScriptedExecutor implements StatementExecutor {
@@ -66,6 +67,11 @@ final class ScriptedExecutor implements StatementExecutor {
   public CompiledStatement compile(
       StatementSession session, String queryId, String text, ExecutionListener listener) {
     String[] words = text.trim().split("\\s+");
+    if (text.equals("select forever")) {
+      LockSupport.park();
+      CancellationToken.checkThread();
+      return compile(session, queryId, text, listener);
+    }
     return switch (words[0]) {
       case "user" -> value(DataType.STRING, session.identity().user());
       case "SELECT", "select" ->

@@ -72,6 +72,18 @@ final class ScriptSplitter {
     return start == 0 ? command : kept.append(command, start, command.length()).toString();
   }
 
+  /** Returns the position after the quoted text, the comment or the character at a position. */
+  static int skipPiece(String script, int from) {
+    char c = script.charAt(from);
+    if (c == '\'' || c == '"' || c == '`') {
+      return skipQuoted(script, from);
+    }
+    if (script.startsWith("--", from)) {
+      return skipLine(script, from);
+    }
+    return script.startsWith("/*", from) ? skipBlock(script, from) : from + 1;
+  }
+
   private static int skipQuoted(String script, int from) {
     char quote = script.charAt(from);
     int i = from + 1;

@@ -1,0 +1,120 @@
+package io.nyala.server.operation;
+
+import io.nyala.planner.parser.reader.StatementOutline;
+import io.nyala.server.session.Session;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.process.DaemonThreads;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Compiles asynchronous statements on threads of their own, so that a client can get the handle of
+ * a statement that takes long to compile. Hive's drivers cannot cancel a statement before they have
+ * its handle. HiveServer2 answers early in the same way if {@code
+ * hive.server2.async.exec.async.compile} is set. Thread-safe.
+ */
+final class Compilations implements AutoCloseable {
+  private static final long IDLE_SECONDS = 60;
+
+  private final Duration handleDelay;
+  private final ThreadPoolExecutor threads;
+
+  /** The compilation of each session whose handle was returned before the compilation ended. */
+  private final Map<Session, CompletableFuture<?>> unfinished = new ConcurrentHashMap<>();
+
+  Compilations(OperationLimits limits) {
+    this.handleDelay = limits.handleDelay();
+    this.threads =
+        new ThreadPoolExecutor(
+            0,
+            limits.running(),
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.numbered("nyala-compilation-", 1));
+  }
+
+  /**
+   * Waits until the session's previous statement is compiled. So a later SET or USE cannot change
+   * the meaning of a statement, and a session cannot occupy many threads. KILL QUERY does not wait.
+   * An interrupt ends the wait.
+   */
+  void awaitPrevious(Operation operation) {
+    CompletableFuture<?> previous = unfinished.get(operation.session());
+    if (previous != null && !StatementOutline.isKill(operation.statement())) {
+      boolean unused = await(previous, Long.MAX_VALUE);
+    }
+  }
+
+  /** Starts a compilation. Runs it on the calling thread if all threads are busy. */
+  void start(Runnable compilation) {
+    try {
+      threads.execute(compilation);
+    } catch (RejectedExecutionException e) {
+      compilation.run();
+    }
+  }
+
+  /**
+   * Waits until the client can get the handle of a statement. A handle says whether the statement
+   * has a result set, and PyHive relies on that. So the handle is returned before the end of the
+   * compilation only if the keywords of the statement give the answer.
+   */
+  void awaitHandle(Operation operation, StatementRequest request) {
+    CompletableFuture<?> compilation = operation.compilation();
+    if (await(compilation, request.async() ? handleDelay.toNanos() : Long.MAX_VALUE)) {
+      return;
+    }
+    Optional<Boolean> returnsRows = returnsRows(operation.session(), request);
+    if (returnsRows.isEmpty()) {
+      boolean unused = await(compilation, Long.MAX_VALUE);
+      return;
+    }
+    operation.expectResultSet(returnsRows.get());
+    unfinished.put(operation.session(), compilation);
+    var unused = compilation.thenRun(() -> unfinished.remove(operation.session(), compilation));
+  }
+
+  private static Optional<Boolean> returnsRows(Session session, StatementRequest request) {
+    try {
+      String text =
+          VariableSubstitution.apply(request.text(), session.settings().with(request.settings()));
+      return StatementOutline.returnsRows(
+          StatementOutline.executedName(text)
+              .map(name -> session.definitions().requirePrepared(name).withNulls())
+              .orElse(text));
+    } catch (NyalaException e) {
+      return Optional.empty(); // the compilation reports the error
+    }
+  }
+
+  /** Returns whether a compilation has ended within the time. */
+  static boolean await(CompletableFuture<?> compilation, long nanos) {
+    try {
+      compilation.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NyalaException(ErrorCode.CANCELED, "The server is stopping", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a compilation must report its error as its result", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}
