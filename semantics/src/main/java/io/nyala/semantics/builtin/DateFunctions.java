@@ -20,6 +20,7 @@ import io.nyala.semantics.function.Rewrite;
 import io.nyala.semantics.function.Signature;
 import io.nyala.semantics.function.SignatureRule;
 import io.nyala.semantics.kernel.MathKernels;
+import io.nyala.semantics.kernel.date.DateArithmeticKernels;
 import io.nyala.semantics.kernel.date.DateKernels;
 import io.nyala.semantics.kernel.date.SqlDateFormat;
 import io.nyala.spi.error.ErrorCode;
@@ -147,6 +148,15 @@ final class DateFunctions {
   }
 
   private static void addArithmeticFunctions(FunctionTable t) {
+    t.scalar("internal_interval", "internal_interval(unit, count) - INTERVAL (count) unit")
+        .note(
+            "The unit is an interval, such as INTERVAL '1' DAY. Only seconds may have a fraction.",
+            "NULL if the count is no number in the range of INT.")
+        .overload(INTERVAL_YEAR_MONTH, INTERVAL_YEAR_MONTH, BIGINT)
+        .overload(INTERVAL_YEAR_MONTH, INTERVAL_YEAR_MONTH, STRING)
+        .overload(INTERVAL_DAY_TIME, INTERVAL_DAY_TIME, BIGINT)
+        .overload(INTERVAL_DAY_TIME, INTERVAL_DAY_TIME, STRING)
+        .kernel(DateArithmeticKernels.class, "intervalOf");
     t.scalar("date_add", "date_add(date, days) - the date some days later")
         .example("date_add('2009-07-30', 1)", "2009-07-31")
         .types(dateOrTextSignature(DATE, INT))

@@ -19,8 +19,6 @@ final class RefusedFunctions {
     t.refused(
         "in_file", "it would read files of the server. Join with a table of the values instead");
     t.refused(
-        "internal_interval", "it is internal to Hive. Write an interval, such as INTERVAL '1' DAY");
-    t.refused(
         "surrogate_key",
         "it needs the write ids of transactional tables. Use row_number() or uuid()");
     t.refused(

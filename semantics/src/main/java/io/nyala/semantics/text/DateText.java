@@ -56,6 +56,24 @@ public final class DateText {
             || seconds < 0
             || seconds > Integer.MAX_VALUE;
     long total = days * CivilCalendar.SECONDS_PER_DAY + hours * 3600 + minutes * 60 + seconds;
+    setSigned(negative, total, nanos, result);
+  }
+
+  /**
+   * Parses a number of seconds such as {@code -1.5}.
+   *
+   * @return whether the text is such a number
+   */
+  public static boolean parseSeconds(ByteRange text, TextCursor cursor, TimestampHolder result) {
+    cursor.open(text);
+    boolean negative = acceptSign(cursor);
+    long seconds = cursor.readNumber(MAX_DIGITS);
+    int nanos = cursor.accept('.') ? cursor.readNanos() : 0;
+    setSigned(negative, seconds, nanos, result);
+    return seconds >= 0 && cursor.atEnd();
+  }
+
+  private static void setSigned(boolean negative, long total, int nanos, TimestampHolder result) {
     if (!negative) {
       result.set(total, nanos);
     } else if (nanos == 0) {

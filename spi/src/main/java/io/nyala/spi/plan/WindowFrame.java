@@ -31,7 +31,8 @@ public record WindowFrame(boolean range, Bound start, Bound end) {
    * One end of a frame; the row at the bound belongs to the frame.
    *
    * @param offset present for PRECEDING and FOLLOWING only, never negative. For ROWS it is a
-   *     BIGINT. For RANGE it has the type of the order key, or INT if the key is a DATE.
+   *     BIGINT. For RANGE it has the type of the order key, INT (days) if the key is a DATE, and
+   *     BIGINT (seconds) if the key is a timestamp.
    */
   public record Bound(BoundKind kind, Optional<Literal> offset) {
     public Bound {

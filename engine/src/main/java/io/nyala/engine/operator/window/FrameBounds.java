@@ -1,6 +1,7 @@
 package io.nyala.engine.operator.window;
 
 import io.nyala.engine.column.DecodedColumn;
+import io.nyala.semantics.value.Int128;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
@@ -9,9 +10,12 @@ import io.nyala.spi.plan.WindowFrame;
 import io.nyala.spi.plan.WindowFrame.Bound;
 import io.nyala.spi.plan.WindowFrame.BoundKind;
 import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.Decimal128Vector;
 import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.TimestampVector;
 import java.math.BigDecimal;
+import java.util.IdentityHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record FrameBounds(int[] start, int[] end) {
   /** Returns the bytes that the bounds take, including the memory to compute them. */
   static long bytes(int rows) {
-    return (2L * Integer.BYTES + Long.BYTES) * rows;
+    return (2L * Integer.BYTES + 2L * Long.BYTES) * rows;
   }
 
   static FrameBounds of(SortedRows rows, WindowFrame frame) {
@@ -108,9 +112,17 @@ record FrameBounds(int[] start, int[] end) {
     private final SortedRows rows;
     private final int column;
     private final boolean ascending;
-    private final boolean keysAreLongs;
+    private final PhysicalKind kind;
+
+    /** Whole numbers, seconds of timestamps, or upper halves of wide decimals. */
     private final long[] longs;
+
+    /** Nanoseconds of timestamps, or lower halves of wide decimals. */
+    private final long[] lowerParts;
+
     private final double[] doubles;
+    private final Int128 wideLimit = new Int128();
+    private final IdentityHashMap<Bound, Int128> wideOffsets = new IdentityHashMap<>();
 
     private OrderKeyIndex(SortedRows rows, SortKey key) {
       this.rows = rows;
@@ -118,14 +130,23 @@ record FrameBounds(int[] start, int[] end) {
       this.ascending = key.ascending();
       DecodedColumn values = DecodedColumn.of(rows.gather(column, 0, rows.size()));
       int size = rows.size();
-      keysAreLongs = values.base().kind() == PhysicalKind.LONG;
-      longs = new long[keysAreLongs ? size : 0];
-      doubles = new double[keysAreLongs ? 0 : size];
+      kind = values.base().kind();
+      boolean hasTwoParts = kind == PhysicalKind.TIMESTAMP || kind == PhysicalKind.DECIMAL128;
+      longs = new long[kind == PhysicalKind.DOUBLE ? 0 : size];
+      lowerParts = new long[hasTwoParts ? size : 0];
+      doubles = new double[kind == PhysicalKind.DOUBLE ? size : 0];
       for (int i = 0; i < size; i++) {
+        int position = values.basePosition(i);
         if (values.base() instanceof LongVector vector) {
-          longs[i] = vector.values()[values.basePosition(i)];
+          longs[i] = vector.values()[position];
+        } else if (values.base() instanceof TimestampVector vector) {
+          longs[i] = vector.seconds()[position];
+          lowerParts[i] = vector.nanos()[position];
+        } else if (values.base() instanceof Decimal128Vector vector) {
+          longs[i] = vector.high()[position];
+          lowerParts[i] = vector.low()[position];
         } else {
-          doubles[i] = ((DoubleVector) values.base()).values()[values.basePosition(i)];
+          doubles[i] = ((DoubleVector) values.base()).values()[position];
         }
       }
     }
@@ -141,7 +162,10 @@ record FrameBounds(int[] start, int[] end) {
     }
 
     private static boolean isNumber(PhysicalKind kind) {
-      return kind == PhysicalKind.LONG || kind == PhysicalKind.DOUBLE;
+      return kind == PhysicalKind.LONG
+          || kind == PhysicalKind.DOUBLE
+          || kind == PhysicalKind.TIMESTAMP
+          || kind == PhysicalKind.DECIMAL128;
     }
 
     int start(int i, Bound bound) {
@@ -170,9 +194,12 @@ record FrameBounds(int[] start, int[] end) {
       while (low < high) {
         int middle = (low + high) >>> 1;
         int order =
-            keysAreLongs
-                ? compareLongs(middle, i, bound, minus)
-                : compareDoubles(middle, i, bound, minus);
+            switch (kind) {
+              case LONG -> compareLongs(middle, i, bound, minus);
+              case TIMESTAMP -> compareTimestamps(middle, i, bound, minus);
+              case DECIMAL128 -> compareWideDecimals(middle, i, bound, minus);
+              default -> compareDoubles(middle, i, bound, minus);
+            };
         int inOrder = ascending ? order : -order;
         if (after ? inOrder <= 0 : inOrder < 0) {
           low = middle + 1;
@@ -197,6 +224,27 @@ record FrameBounds(int[] start, int[] end) {
         return minus ? 1 : -1;
       }
       return Long.compare(longs[at], limit);
+    }
+
+    private int compareTimestamps(int at, int i, Bound bound, boolean minus) {
+      int order = compareLongs(at, i, bound, minus);
+      return order != 0 ? order : Long.compare(lowerParts[at], lowerParts[i]);
+    }
+
+    private int compareWideDecimals(int at, int i, Bound bound, boolean minus) {
+      Int128 offset = wideOffsets.computeIfAbsent(bound, OrderKeyIndex::wideOffset);
+      wideLimit.set(longs[i], lowerParts[i]);
+      boolean fits = minus ? wideLimit.subtract(offset) : wideLimit.add(offset);
+      if (!fits) {
+        return minus ? 1 : -1;
+      }
+      return Int128.compare(longs[at], lowerParts[at], wideLimit.high, wideLimit.low);
+    }
+
+    private static Int128 wideOffset(Bound bound) {
+      Int128 offset = new Int128();
+      offset.set(((BigDecimal) offsetValue(bound)).unscaledValue());
+      return offset;
     }
 
     private int compareDoubles(int at, int i, Bound bound, boolean minus) {

@@ -3,12 +3,16 @@ package io.nyala.semantics.kernel.date;
 import io.nyala.semantics.function.Kernel;
 import io.nyala.semantics.kernel.NumberKernels;
 import io.nyala.semantics.text.CivilCalendar;
+import io.nyala.semantics.text.DateText;
+import io.nyala.semantics.text.TextCursor;
+import io.nyala.semantics.value.ByteRange;
+import io.nyala.semantics.value.NullFlag;
 import io.nyala.semantics.value.TimestampHolder;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.List;
 
-/** The operators + and - over dates, timestamps and intervals. */
+/** The operators + and - over dates, timestamps and intervals, and INTERVAL of an expression. */
 public final class DateArithmeticKernels {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
 
@@ -44,6 +48,54 @@ public final class DateArithmeticKernels {
         throw new IllegalStateException("no date arithmetic with " + type.hiveName());
       }
     };
+  }
+
+  /**
+   * Returns a number of years or months as months. The count must be an INT and the result wraps,
+   * as in Hive's {@code GenericUDFInternalInterval}.
+   */
+  public static long intervalOf(long unit, long count, NullFlag nulls) {
+    nulls.isNull = count != (int) count;
+    return NumberKernels.wrap(unit * count, 32);
+  }
+
+  public static long intervalOf(long unit, ByteRange count, CountParser parser, NullFlag nulls) {
+    if (!parser.parse(count) || parser.count.nanos != 0) {
+      nulls.isNull = true;
+      return 0;
+    }
+    return intervalOf(unit, parser.count.seconds, nulls);
+  }
+
+  /** Returns a number of days, hours, minutes or seconds. The unit must be whole seconds. */
+  public static void intervalOf(
+      TimestampHolder unit, long count, TimestampHolder result, NullFlag nulls) {
+    nulls.isNull = count != (int) count || unit.nanos != 0 || unit.seconds != (int) unit.seconds;
+    result.set(nulls.isNull ? 0 : unit.seconds * count, 0);
+  }
+
+  public static void intervalOf(
+      TimestampHolder unit,
+      ByteRange count,
+      CountParser parser,
+      TimestampHolder result,
+      NullFlag nulls) {
+    if (!parser.parse(count) || (parser.count.nanos != 0 && unit.seconds != 1)) {
+      nulls.isNull = true;
+      return;
+    }
+    intervalOf(unit, parser.count.seconds, result, nulls);
+    result.nanos = parser.count.nanos;
+  }
+
+  /** Parses the count of an interval without allocation. */
+  public static final class CountParser {
+    private final TextCursor cursor = new TextCursor();
+    private final TimestampHolder count = new TimestampHolder();
+
+    private boolean parse(ByteRange text) {
+      return DateText.parseSeconds(text, cursor, count);
+    }
   }
 
   public static long plusDateMonths(long date, long months) {

@@ -24,6 +24,7 @@ import io.nyala.spi.function.UserFunction;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TimestampValue;
+import io.nyala.spi.type.TypeKind;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -257,12 +258,40 @@ public final class ExpressionAnalyzer {
     } else if (value instanceof SqlExpression.NumberLiteral literal) {
       text = literal.text();
     } else {
-      throw SemanticErrors.notSupported(
-          interval.location(), "INTERVAL with a value that is not a literal. Use date_add");
+      return computedInterval(interval);
     }
     Literal result =
         LiteralTypes.interval(interval.location(), negative ? "-" + text : text, interval.unit());
     return builder.literal(result);
+  }
+
+  /** Analyzes {@code INTERVAL (expression) unit}. As in Hive, FLOAT and DOUBLE are refused. */
+  private RexNode computedInterval(SqlExpression.Interval interval) {
+    RexNode count = analyze(interval.value());
+    DataType type = CallBuilder.type(count);
+    if (!type.isInteger()
+        && !type.isCharacter()
+        && type.kind() != TypeKind.DECIMAL
+        && type.kind() != TypeKind.VOID) {
+      throw SemanticErrors.at(
+          ErrorCode.ARGUMENT_TYPE,
+          interval.location(),
+          "The value of INTERVAL must be an integer, a decimal or a text, but is "
+              + type.hiveName());
+    }
+    return switch (interval.unit()) {
+      case YEAR_TO_MONTH ->
+          calls.convert(calls.convert(count, DataType.STRING), DataType.INTERVAL_YEAR_MONTH);
+      case DAY_TO_SECOND ->
+          calls.convert(calls.convert(count, DataType.STRING), DataType.INTERVAL_DAY_TIME);
+      default ->
+          calls.call(
+              "internal_interval",
+              List.of(
+                  builder.literal(LiteralTypes.interval(interval.location(), "1", interval.unit())),
+                  calls.convert(count, type.isInteger() ? DataType.BIGINT : DataType.STRING)),
+              interval.location());
+    };
   }
 
   /**

@@ -384,8 +384,8 @@ public final class WindowAnalyzer {
     if (type.isEmpty()) {
       throw SemanticErrors.notSupported(
           bounds.location(),
-          "RANGE with an offset in this window. It needs a single ORDER BY key that is a number or"
-              + " a date");
+          "RANGE with an offset in this window. It needs a single ORDER BY key that is a number, a"
+              + " date or a timestamp. Cast the key, or use ROWS or CURRENT ROW");
     }
     RexNode converted =
         type.get() == DataType.DOUBLE ? asDouble(written) : calls.convert(written, type.get());
@@ -410,9 +410,14 @@ public final class WindowAnalyzer {
         : written;
   }
 
-  /** Returns the type of the distance between two sort keys of a type. */
+  /**
+   * Returns the type of the distance between two sort keys of a type. Dates are days apart and
+   * timestamps seconds, as in Hive's {@code ValueBoundaryScanner}.
+   */
   private static Optional<DataType> distanceType(DataType key) {
-    if (key.isInteger()) {
+    if (key.isInteger()
+        || key.kind() == TypeKind.TIMESTAMP
+        || key.kind() == TypeKind.TIMESTAMPLOCALTZ) {
       return Optional.of(DataType.BIGINT);
     }
     if (key.kind() == TypeKind.DATE) {
@@ -421,8 +426,6 @@ public final class WindowAnalyzer {
     if (key.kind() == TypeKind.FLOAT || key.kind() == TypeKind.DOUBLE) {
       return Optional.of(DataType.DOUBLE);
     }
-    return key instanceof DataType.DecimalType decimal && decimal.precision() <= 18
-        ? Optional.of(decimal)
-        : Optional.empty();
+    return key.kind() == TypeKind.DECIMAL ? Optional.of(key) : Optional.empty();
   }
 }
