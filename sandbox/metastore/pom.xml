@@ -52,7 +52,7 @@
     <dependency><groupId>org.datanucleus</groupId><artifactId>datanucleus-core</artifactId><version>${metastore.datanucleus.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.datanucleus</groupId><artifactId>datanucleus-rdbms</artifactId><version>${metastore.datanucleus.version}</version><scope>runtime</scope></dependency>
     <dependency>
-      <groupId>org.datanucleus</groupId><artifactId>javax.jdo</artifactId><version>${metastore.jdo.version}</version><scope>runtime</scope>
+      <groupId>org.datanucleus</groupId><artifactId>javax.jdo</artifactId><version>${metastore.jdo.version}</version>
       <exclusions><exclusion><groupId>org.glassfish.corba</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><scope>runtime</scope></dependency>

@@ -96,7 +96,7 @@ public final class IcebergCatalog {
     return asTable(name, open(caller, name, parameters -> {}));
   }
 
-  static Table asTable(TableName name, MetastoreOperations operations) {
+  static BaseTable asTable(TableName name, MetastoreOperations operations) {
     return new BaseTable(operations, name.toString(), report -> {});
   }
 
@@ -147,6 +147,15 @@ public final class IcebergCatalog {
             (base, next, file) -> register(caller, table, next, file));
     return Transactions.createTableTransaction(
         table.name().toString(), operations, firstMetadata(table, transforms, location), r -> {});
+  }
+
+  /** Creates a table without rows. The parameters are those of {@link #beginCreation}. */
+  public void create(IcebergCaller caller, NewTable table, List<PartitionTransform> transforms) {
+    try {
+      beginCreation(caller, table, transforms).commitTransaction();
+    } catch (RuntimeException e) {
+      throw translate(table.name(), e);
+    }
   }
 
   /** Returns the metadata of a new table without snapshots. */
@@ -269,6 +278,14 @@ public final class IcebergCatalog {
 
   String normalize(String location) {
     return locations.normalize(location);
+  }
+
+  MetastoreCatalog metastore() {
+    return metastore;
+  }
+
+  MetastoreCommits commits() {
+    return commits;
   }
 
   IcebergTables tables() {

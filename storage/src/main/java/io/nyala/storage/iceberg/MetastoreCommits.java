@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.hadoop.hive.metastore.api.DropPartitionsRequest;
 import org.apache.hadoop.hive.metastore.api.EnvironmentContext;
 import org.apache.hadoop.hive.metastore.api.FieldSchema;
 import org.apache.hadoop.hive.metastore.api.InvalidOperationException;
+import org.apache.hadoop.hive.metastore.api.RequestPartsSpec;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
@@ -38,6 +40,8 @@ import org.apache.thrift.TException;
  * <p>Thread-safe; blocks on the metastore.
  */
 public final class MetastoreCommits {
+  private static final int PARTITIONS_PER_CALL = 1_000;
+
   private final MetastoreClient client;
   private final MetastoreCatalog catalog;
   private final MetastoreLocks locks;
@@ -165,13 +169,28 @@ public final class MetastoreCommits {
     }
   }
 
+  /** Removes all partitions of a table from the metastore. Their files stay. */
+  void dropPartitionsKeepingFiles(TableName name) {
+    List<String> partitions = catalog.partitionNames(name);
+    for (int from = 0; from < partitions.size(); from += PARTITIONS_PER_CALL) {
+      List<String> batch =
+          partitions.subList(from, Math.min(partitions.size(), from + PARTITIONS_PER_CALL));
+      DropPartitionsRequest request =
+          new DropPartitionsRequest(name.database(), name.table(), RequestPartsSpec.names(batch));
+      request.setDeleteData(false);
+      request.setIfExists(true);
+      request.setNeedResult(false);
+      client.change(name, "drop partitions of " + name, c -> c.drop_partitions_req(request));
+    }
+  }
+
   /**
    * Stores a changed table and removes it from this coordinator's cache.
    *
-   * @param condition the expected parameter and its value; empty for none
+   * @param environment options for the metastore, such as the expected parameter and its value
    */
-  void alter(TableName name, Table table, Map<String, String> condition) {
-    Map<String, String> options = new HashMap<>(condition);
+  void alter(TableName name, Table table, Map<String, String> environment) {
+    Map<String, String> options = new HashMap<>(environment);
     options.put("DO_NOT_UPDATE_STATS", "true");
     EnvironmentContext context = new EnvironmentContext(options);
     try {

@@ -83,7 +83,8 @@ final class MetastoreEntry {
     return parameter.equals(PURGE) ? TableProperties.GC_ENABLED : parameter;
   }
 
-  private static String parameterName(String property) {
+  /** Returns the name that the metastore uses for a property of Iceberg. */
+  static String parameterName(String property) {
     return property.equals(TableProperties.GC_ENABLED) ? PURGE : property;
   }
 

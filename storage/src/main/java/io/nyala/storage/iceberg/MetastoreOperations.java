@@ -59,6 +59,8 @@ final class MetastoreOperations implements TableOperations {
   private final FileIO files;
   private final Publisher publisher;
 
+  private volatile String metadataDirectory = "metadata";
+
   /** Null until the table has been read or created. */
   private volatile @Nullable TableMetadata current;
 
@@ -82,6 +84,11 @@ final class MetastoreOperations implements TableOperations {
   /** Returns the table's location in the metastore, which need not be the one in its metadata. */
   String location() {
     return location;
+  }
+
+  /** Changes the name of the directory in the table's location that gets new metadata files. */
+  void useMetadataDirectory(String directoryName) {
+    metadataDirectory = directoryName;
   }
 
   @Override
@@ -267,7 +274,7 @@ final class MetastoreOperations implements TableOperations {
 
   private String metadataFileLocation(@Nullable TableMetadata metadata, String fileName) {
     return configuredDirectory(metadata, TableProperties.WRITE_METADATA_LOCATION)
-            .orElse(location + "/metadata")
+            .orElse(location + "/" + metadataDirectory)
         + "/"
         + fileName;
   }

@@ -81,6 +81,19 @@ public final class ParquetReaders {
     }
   }
 
+  /** Returns the number of rows of a whole file. */
+  public static long countRows(FileSystem fileSystem, Split split) throws IOException {
+    try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
+      ParquetInput input = new ParquetInput(stream, split.path(), split.fileLength());
+      CachedFileSystem cache = fileSystem instanceof CachedFileSystem cached ? cached : null;
+      return footer(input, cache, split).getBlocks().stream()
+          .mapToLong(BlockMetaData::getRowCount)
+          .sum();
+    } catch (ParquetCryptoRuntimeException e) {
+      throw encryptedFileError(split);
+    }
+  }
+
   private static ParquetReadOptions.Builder options() {
     return ParquetReadOptions.builder(new PlainParquetConfiguration())
         .withCodecFactory(new Codecs())

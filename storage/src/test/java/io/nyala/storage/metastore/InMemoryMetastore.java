@@ -39,6 +39,8 @@ import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesRequest;
 import org.apache.hadoop.hive.metastore.api.GetPartitionsByNamesResult;
 import org.apache.hadoop.hive.metastore.api.GetTableRequest;
 import org.apache.hadoop.hive.metastore.api.GetTableResult;
+import org.apache.hadoop.hive.metastore.api.GetTablesRequest;
+import org.apache.hadoop.hive.metastore.api.GetTablesResult;
 import org.apache.hadoop.hive.metastore.api.LockComponent;
 import org.apache.hadoop.hive.metastore.api.LockRequest;
 import org.apache.hadoop.hive.metastore.api.LockResponse;
@@ -418,10 +420,20 @@ public final class InMemoryMetastore implements AutoCloseable {
     List<TableMeta> get_table_meta(String database, String pattern, List<String> types) {
       Pattern names = Pattern.compile(pattern.replace("*", ".*"));
       return tables.values().stream()
-          .filter(table -> table.getDbName().equals(database))
+          .filter(table -> database.equals("*") || table.getDbName().equals(database))
           .filter(table -> names.matcher(table.getTableName()).matches())
-          .map(table -> new TableMeta(database, table.getTableName(), table.getTableType()))
+          .map(
+              table -> new TableMeta(table.getDbName(), table.getTableName(), table.getTableType()))
           .toList();
+    }
+
+    GetTablesResult get_table_objects_by_name_req(GetTablesRequest request)
+        throws NoSuchObjectException {
+      List<Table> found = new ArrayList<>();
+      for (String name : request.getTblNames()) {
+        found.add(table(request.getDbName(), name));
+      }
+      return new GetTablesResult(found);
     }
 
     void create_table(Table table) throws AlreadyExistsException {

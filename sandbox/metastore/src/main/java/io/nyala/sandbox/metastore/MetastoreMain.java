@@ -69,6 +69,7 @@ public final class MetastoreMain {
   private static void configure(Configuration conf) {
     BackgroundTasks.configure(conf);
     MetastoreConf.setVar(conf, ConfVars.HMS_HANDLER_PROXY_CLASS, DerbyLockOrder.class.getName());
+    MetastoreConf.setVar(conf, ConfVars.RAW_STORE_IMPL, DerbyObjectStore.class.getName());
     // The server fails an open_txns call that exceeds this timeout. The default of one second is
     // too short on a busy machine.
     MetastoreConf.setTimeVar(conf, ConfVars.TXN_OPENTXN_TIMEOUT, 15, TimeUnit.SECONDS);

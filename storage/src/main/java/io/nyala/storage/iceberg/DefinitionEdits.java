@@ -1,0 +1,274 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.UpdatePartitionSpec;
+import org.apache.iceberg.UpdateSchema;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.mapping.MappedFields;
+import org.apache.iceberg.mapping.NameMapping;
+import org.apache.iceberg.mapping.NameMappingParser;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.types.Types.NestedField;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the columns, the partitioning and the properties of an Iceberg table. No data file is
+ * read or written. Methods with the parameter {@code authorized} fail with STALE_SNAPSHOT if the
+ * table's columns are not the ones for which the statement was authorized.
+ */
+public final class DefinitionEdits {
+  private final IcebergEdit edit;
+
+  DefinitionEdits(IcebergEdit edit) {
+    this.edit = edit;
+  }
+
+  /**
+   * The new definition of one column.
+   *
+   * @param name the column's name before the change
+   * @param isFirst whether the column moves to the first position
+   * @param after the column after which it moves
+   * @param tags the tags to add in the same commit, by column name
+   */
+  public record ColumnChange(
+      String name,
+      Column definition,
+      boolean isFirst,
+      Optional<String> after,
+      Map<String, Set<String>> tags) {}
+
+  /** Adds columns at the end. They are NULL in existing rows. */
+  public void addColumns(List<Column> authorized, List<Column> added) {
+    changeSchema(
+        authorized,
+        Map.of(),
+        (table, update) ->
+            added.forEach(
+                column ->
+                    update.addColumn(
+                        /* parent= */ null,
+                        column.name(),
+                        IcebergSchemas.type(column),
+                        column.comment().isEmpty() ? null : column.comment())));
+  }
+
+  /** Drops columns. A column that is added later under the same name does not get their values. */
+  public void dropColumns(List<Column> authorized, List<String> names) {
+    changeSchema(
+        authorized,
+        Map.of(),
+        (table, update) -> {
+          for (String name : names) {
+            NestedField field = findColumn(table.schema(), name);
+            requireNeverPartitionedBy(table, field);
+            update.deleteColumn(field.name());
+          }
+        });
+  }
+
+  /**
+   * Refuses to drop the source of a partition field, even of a former one. Older versions of
+   * Iceberg's library, such as the one in Hive 4.0, could not read the table afterwards.
+   */
+  private void requireNeverPartitionedBy(Table table, NestedField column) {
+    Set<Integer> ids = TypeUtil.indexById(new Schema(column).asStruct()).keySet();
+    if (table.specs().values().stream()
+        .flatMap(spec -> spec.fields().stream())
+        .anyMatch(field -> ids.contains(field.sourceId()))) {
+      throw edit.refused(
+          "It is or was partitioned by the column "
+              + column.name()
+              + ", which therefore cannot be dropped");
+    }
+  }
+
+  /** Renames, moves or widens a column, and sets its comment. */
+  public void changeColumn(List<Column> authorized, ColumnChange change) {
+    changeSchema(
+        authorized,
+        change.tags(),
+        (table, update) -> {
+          NestedField field = findColumn(table.schema(), change.name());
+          Column definition = change.definition();
+          changeType(field, IcebergSchemas.type(definition), update);
+          update.updateColumnDoc(
+              field.name(), definition.comment().isEmpty() ? null : definition.comment());
+          if (change.isFirst()) {
+            update.moveFirst(field.name());
+          }
+          change
+              .after()
+              .ifPresent(
+                  other ->
+                      update.moveAfter(field.name(), findColumn(table.schema(), other).name()));
+          if (!definition.name().equals(change.name())) {
+            update.renameColumn(field.name(), definition.name());
+          }
+        });
+  }
+
+  private void changeType(NestedField field, Type type, UpdateSchema update) {
+    if (IcebergTypes.of(field.type()).equals(IcebergTypes.of(type))) {
+      return;
+    }
+    if (!type.isPrimitiveType()
+        || !TypeUtil.isPromotionAllowed(field.type(), type.asPrimitiveType())) {
+      throw edit.refused(
+          "Column "
+              + field.name()
+              + " cannot change from "
+              + IcebergTypes.of(field.type()).hiveName()
+              + " to "
+              + IcebergTypes.of(type).hiveName()
+              + ". Only INT to BIGINT, FLOAT to DOUBLE, and a higher precision of DECIMAL are"
+              + " possible");
+    }
+    update.updateColumn(field.name(), type.asPrimitiveType());
+  }
+
+  private NestedField findColumn(Schema schema, String name) {
+    return schema.columns().stream()
+        .filter(field -> IcebergTypes.name(field).equals(name))
+        .findFirst()
+        .orElseThrow(() -> edit.refused("It has no column " + name));
+  }
+
+  private void changeSchema(
+      List<Column> authorized,
+      Map<String, Set<String>> addedTags,
+      BiConsumer<Table, UpdateSchema> change) {
+    edit.run(
+        parameters -> parameters.putAll(new TableTags(parameters).with(addedTags)),
+        table -> {
+          if (!IcebergTypes.columns(table.schema()).equals(authorized)) {
+            throw new NyalaException(
+                ErrorCode.STALE_SNAPSHOT,
+                "The columns of table "
+                    + edit.name()
+                    + " were changed while the statement ran; run the statement again");
+          }
+          Transaction transaction = table.newTransaction();
+          UpdateSchema update = transaction.updateSchema();
+          change.accept(table, update);
+          update.commit();
+          keepMappedNames(table, transaction);
+          transaction.commitTransaction();
+        });
+  }
+
+  /**
+   * Restores the name mapping if a schema change has given a mapped name to another field. The
+   * library does that when a new or renamed column takes a former name (MappingUtil.update). The
+   * column would then show the values that imported files have for another column.
+   */
+  private static void keepMappedNames(Table before, Transaction transaction) {
+    String old = before.properties().get(TableProperties.DEFAULT_NAME_MAPPING);
+    String updated = transaction.table().properties().get(TableProperties.DEFAULT_NAME_MAPPING);
+    if (old != null
+        && !containsAllNames(
+            NameMappingParser.fromJson(updated),
+            NameMappingParser.fromJson(old).asMappedFields())) {
+      transaction.updateProperties().set(TableProperties.DEFAULT_NAME_MAPPING, old).commit();
+    }
+  }
+
+  private static boolean containsAllNames(NameMapping mapping, MappedFields expected) {
+    return expected.fields().stream()
+        .filter(field -> field.id() != null)
+        .allMatch(
+            field ->
+                mapping.find(field.id()) != null
+                    && mapping.find(field.id()).names().containsAll(field.names()));
+  }
+
+  /** Replaces the partitioning of new rows. Existing files keep theirs. */
+  public void setPartitioning(List<PartitionTransform> transforms) {
+    edit.run(
+        table -> {
+          List<PartitionField> missing =
+              new ArrayList<>(IcebergSchemas.spec(table.schema(), transforms).fields());
+          UpdatePartitionSpec update = table.updateSpec();
+          for (PartitionField field : table.spec().fields()) {
+            if (!missing.removeIf(wanted -> isSameField(wanted, field))
+                && !field.transform().isVoid()) {
+              update.removeField(field.name());
+            }
+          }
+          for (PartitionField field : missing) {
+            String column = table.schema().findColumnName(field.sourceId());
+            update.addField(Expressions.transform(column, field.transform()));
+          }
+          update.commit();
+        });
+  }
+
+  private static boolean isSameField(PartitionField left, PartitionField right) {
+    return left.sourceId() == right.sourceId()
+        && left.transform().toString().equals(right.transform().toString());
+  }
+
+  /**
+   * Sets properties, and removes those whose value is null. Callers have checked them with {@link
+   * IcebergProperties}. Tags are stored only in the metastore. They are also removed from the
+   * metadata file, from where a commit by another engine would copy their old values back.
+   */
+  public void changeProperties(Map<String, ? extends @Nullable String> changes) {
+    edit.run(
+        parameters ->
+            changes.forEach(
+                (name, value) -> {
+                  if (value == null) {
+                    parameters.remove(MetastoreEntry.parameterName(name));
+                  } else if (!name.equals(IcebergProperties.FORMAT_VERSION)) {
+                    parameters.put(MetastoreEntry.parameterName(name), value);
+                  }
+                }),
+        table -> commitProperties(table, changes));
+  }
+
+  private static void commitProperties(
+      BaseTable table, Map<String, ? extends @Nullable String> changes) {
+    TableMetadata base = table.operations().current();
+    Map<String, String> updated = new HashMap<>();
+    Set<String> removed = new HashSet<>();
+    changes.forEach(
+        (name, value) -> {
+          if (value == null || TableTags.isKey(name)) {
+            removed.add(MetastoreEntry.propertyName(name));
+          } else {
+            updated.put(MetastoreEntry.propertyName(name), value);
+          }
+        });
+    String version = updated.remove(IcebergProperties.FORMAT_VERSION);
+    // Unlike UpdateProperties, the builder also commits if only the metastore's parameters change.
+    TableMetadata next =
+        TableMetadata.buildFrom(base)
+            .setProperties(updated)
+            .removeProperties(removed)
+            .upgradeFormatVersion(
+                version == null ? base.formatVersion() : Integer.parseInt(version))
+            .build();
+    table.operations().commit(base, next);
+  }
+}

@@ -1,0 +1,280 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.metastore.MetastoreCatalog;
+import io.nyala.storage.partition.DataFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.io.CloseableIterable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Expires the snapshots of an Iceberg table and deletes the files that the table does not need.
+ * Only files below the table's location are deleted, and never those in the directory of another
+ * table. All methods refuse a table with {@code gc.enabled=false}.
+ */
+public final class FileCleanup {
+  private static final Logger LOG = LoggerFactory.getLogger(FileCleanup.class);
+
+  /** Largest number of old files that the search for orphans keeps in memory. */
+  private static final int MAX_LISTED_FILES = 2_000_000;
+
+  private final IcebergEdit edit;
+
+  FileCleanup(IcebergEdit edit) {
+    this.edit = edit;
+  }
+
+  /** Expires the snapshots that the table's {@code history.expire.*} properties do not keep. */
+  public void expireByProperties() {
+    expire((table, update) -> {});
+  }
+
+  /** Works as {@link #expireByProperties}, but keeps at least a number of snapshots. */
+  public void expireRetainingLast(int count) {
+    expire((table, update) -> update.retainLast(count));
+  }
+
+  /** Expires the snapshots before a time, except those to which a branch or tag refers. */
+  public void expireOlderThan(Instant time) {
+    expire((table, update) -> update.expireOlderThan(time.toEpochMilli()));
+  }
+
+  /** Expires the listed snapshots. Fails if a branch or tag refers to one of them. */
+  public void expireByIds(List<Long> ids) {
+    expire(
+        (table, update) -> {
+          update.expireOlderThan(0); // without this call, old snapshots would expire as well
+          for (long id : ids) {
+            if (table.snapshot(id) == null) {
+              throw edit.refused("It has no snapshot " + id);
+            }
+            update.expireSnapshotId(id);
+          }
+        });
+  }
+
+  /** Works as {@link #expireByIds} for the snapshots between two times, both included. */
+  public void expireBetween(Instant from, Instant to) {
+    expire(
+        (table, update) -> {
+          update.expireOlderThan(0);
+          for (Snapshot snapshot : table.snapshots()) {
+            Instant time = Instant.ofEpochMilli(snapshot.timestampMillis());
+            if (!time.isBefore(from) && !time.isAfter(to)) {
+              update.expireSnapshotId(snapshot.snapshotId());
+            }
+          }
+        });
+  }
+
+  private void expire(BiConsumer<Table, ExpireSnapshots> selection) {
+    edit.run(
+        table -> {
+          OwnedFiles owned = ownedFiles(table);
+          Collection<String> unused = new ConcurrentLinkedQueue<>();
+          ExpireSnapshots update = table.expireSnapshots().deleteWith(unused::add);
+          selection.accept(table, update);
+          update.commit();
+          delete(table, unused.stream().filter(owned::contains).toList());
+        });
+  }
+
+  /**
+   * Deletes the files to which no snapshot and no metadata refers, such as those of failed writes.
+   * Hidden files and directories stay.
+   *
+   * @param olderThan only files that were last modified before this time are deleted. It must be
+   *     before the start of every running write
+   */
+  public void deleteOrphans(Instant olderThan) {
+    edit.run(
+        table -> {
+          Map<String, String> orphans = listOldFiles(ownedFiles(table), olderThan);
+          table.refresh(); // to include the commits that were made during the listing
+          forEachUsedFile(
+              table,
+              location -> {
+                // Fails for a file outside of the table's directories. Such a path could be
+                // another name of a listed file.
+                var unused = table.io().newInputFile(location);
+                orphans.remove(pathOf(location));
+              });
+          edit.caller().cancellation().preventCancellation();
+          delete(table, orphans.values());
+        });
+  }
+
+  /** Returns the locations of the files by their paths without scheme and authority. */
+  private Map<String, String> listOldFiles(OwnedFiles owned, Instant olderThan) {
+    HdfsAccess hdfs = edit.catalog().tables().hdfs().as(edit.caller().hdfsUser());
+    Map<String, String> files = new HashMap<>();
+    Deque<Path> directories = new ArrayDeque<>(List.of(new Path(owned.location)));
+    while (!directories.isEmpty()) {
+      edit.caller().cancellation().check();
+      Path directory = directories.pop();
+      hdfs.countNameNodeCalls(1);
+      try {
+        RemoteIterator<FileStatus> entries =
+            hdfs.fileSystem(directory).listStatusIterator(directory);
+        while (entries.hasNext()) {
+          FileStatus entry = entries.next();
+          String name = entry.getPath().getName();
+          String location = directory + "/" + name;
+          if (DataFile.isHidden(name) || !owned.contains(location)) {
+            continue;
+          }
+          if (entry.isDirectory()) {
+            directories.push(new Path(location));
+          } else if (entry.getModificationTime() < olderThan.toEpochMilli()) {
+            files.put(pathOf(location), location);
+          }
+          if (files.size() > MAX_LISTED_FILES) {
+            throw edit.refused(
+                "It has more than " + MAX_LISTED_FILES + " files; choose an earlier time");
+          }
+        }
+      } catch (IOException e) {
+        throw HdfsAccess.failed("list", directory, e);
+      }
+    }
+    return files;
+  }
+
+  private void forEachUsedFile(BaseTable table, Consumer<String> action) {
+    TableMetadata metadata = table.operations().current();
+    action.accept(metadata.metadataFileLocation());
+    // Readers that open the table by its directory need this file.
+    action.accept(table.operations().metadataFileLocation("version-hint.text"));
+    metadata.previousFiles().forEach(previous -> action.accept(previous.file()));
+    metadata.statisticsFiles().forEach(file -> action.accept(file.path()));
+    metadata.partitionStatisticsFiles().forEach(file -> action.accept(file.path()));
+    Set<String> manifests = new HashSet<>();
+    for (Snapshot snapshot : metadata.snapshots()) {
+      if (snapshot.manifestListLocation() != null) {
+        action.accept(snapshot.manifestListLocation());
+      }
+      for (ManifestFile manifest : snapshot.allManifests(table.io())) {
+        edit.caller().cancellation().check();
+        if (manifests.add(manifest.path())) {
+          action.accept(manifest.path());
+          forEachFileOf(table, manifest, action);
+        }
+      }
+    }
+  }
+
+  private static void forEachFileOf(Table table, ManifestFile manifest, Consumer<String> action) {
+    try (CloseableIterable<? extends ContentFile<?>> files =
+        manifest.content() == ManifestContent.DATA
+            ? ManifestFiles.read(manifest, table.io(), table.specs())
+            : ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs())) {
+      files.forEach(file -> action.accept(file.location()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Tries to delete every file, and only then reports failures. */
+  private void delete(Table table, Collection<String> locations) {
+    int failures = 0;
+    for (String location : locations) {
+      try {
+        table.io().deleteFile(location);
+      } catch (NyalaException e) {
+        LOG.warn("Cannot delete an unused file of {}: {}", edit.name(), e.getMessage());
+        failures++;
+      }
+    }
+    LOG.info("Deleted {} unused files of {}", locations.size() - failures, edit.name());
+    if (failures > 0) {
+      throw new NyalaException(
+          ErrorCode.STORAGE_ERROR,
+          failures
+              + " files that the Iceberg table "
+              + edit.name()
+              + " does not use any more could not be deleted; the server's log has the reasons."
+              + " Remove them with ALTER TABLE … EXECUTE DELETE ORPHAN-FILES");
+    }
+  }
+
+  private OwnedFiles ownedFiles(BaseTable table) {
+    if (!table.operations().current().propertyAsBoolean(TableProperties.GC_ENABLED, true)) {
+      throw edit.refused(
+          "Its files must not be deleted, because it has the property gc.enabled or"
+              + " external.table.purge with the value false");
+    }
+    String location = ((MetastoreOperations) table.operations()).location();
+    String directory = pathOf(location) + "/";
+    MetastoreCatalog metastore = edit.catalog().metastore();
+    List<String> nested = new ArrayList<>();
+    for (TableName other : metastore.tablesByLocation().tablesOverlapping(location)) {
+      if (!other.equals(edit.name())) {
+        metastore.table(other).ifPresent(found -> nested.add(pathOf(found.location()) + "/"));
+      }
+    }
+    if (nested.contains(directory)) {
+      throw edit.refused("Another table has the same location, and may need the files there");
+    }
+    nested.removeIf(other -> !other.startsWith(directory));
+    return new OwnedFiles(location, nested);
+  }
+
+  /** Returns a location without scheme and authority, as one file system may have several names. */
+  private static String pathOf(String location) {
+    return new Path(location).toUri().getPath();
+  }
+
+  /** The files that belong to the table and to no other one. */
+  private final class OwnedFiles {
+    private final String location;
+    private final List<String> nestedTablePaths;
+
+    OwnedFiles(String location, List<String> nestedTablePaths) {
+      this.location = location;
+      this.nestedTablePaths = nestedTablePaths;
+    }
+
+    boolean contains(String file) {
+      String normal;
+      try {
+        normal = edit.catalog().normalize(file);
+      } catch (NyalaException e) {
+        return false; // the file is in a file system or directory that tables cannot use
+      }
+      String path = pathOf(normal) + "/";
+      return normal.startsWith(location + "/")
+          && nestedTablePaths.stream().noneMatch(path::startsWith);
+    }
+  }
+}

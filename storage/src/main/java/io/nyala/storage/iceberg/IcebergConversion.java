@@ -1,0 +1,312 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableKind;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.catalog.Transactions;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.ImportedNames.FileSchema;
+import io.nyala.storage.metastore.model.MetastoreObjects;
+import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.metastore.model.StorageFormats;
+import io.nyala.storage.partition.DataFile;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
+import org.apache.hadoop.hive.metastore.api.Table;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.PartitionData;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.mapping.NameMappingParser;
+import org.apache.iceberg.types.Types.NestedField;
+
+/**
+ * Converts a plain ORC, Parquet or Avro table into an Iceberg table whose first snapshot has the
+ * existing files. No file is moved or rewritten. The manifests get row counts but no bounds,
+ * because the statistics in files of unknown writers cannot be trusted. Used once.
+ */
+public final class IcebergConversion {
+  /**
+   * The directory for the first metadata files. Its name is hidden, so that the plain table does
+   * not read them as data, neither during the conversion nor after a failed one.
+   */
+  private static final String METADATA_DIRECTORY = "_metadata";
+
+  private static final Set<StorageFormat.Kind> FORMATS =
+      Set.of(StorageFormat.Kind.ORC, StorageFormat.Kind.PARQUET, StorageFormat.Kind.AVRO);
+
+  /** Parameters with these prefixes describe the plain table and are removed. */
+  private static final List<String> PLAIN_TABLE_PREFIXES =
+      List.of(
+          "TRANSLATED_TO_EXTERNAL",
+          "avro.schema.",
+          "discover.partitions",
+          "numPartitions",
+          "partition.retention.period",
+          "rawDataSize",
+          "spark.sql.");
+
+  private final IcebergCatalog catalog;
+  private final IcebergCaller caller;
+  private final TableName name;
+
+  /**
+   * A plain table with all its files.
+   *
+   * @param files parallel to {@code partitions}
+   */
+  public record Source(
+      TableSnapshot table, List<PartitionSnapshot> partitions, List<List<DataFile>> files) {}
+
+  public IcebergConversion(IcebergCatalog catalog, IcebergCaller caller, TableName name) {
+    this.catalog = catalog;
+    this.caller = caller;
+    this.name = name;
+  }
+
+  /**
+   * Checks what can be checked without listing files.
+   *
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  public static void requireConvertible(TableSnapshot table) {
+    if (table.isIceberg()) {
+      throw notConvertible(table.name(), "it is an Iceberg table already");
+    }
+    if (table.transactions() != Transactions.NONE) {
+      throw notConvertible(table.name(), "it is transactional");
+    }
+    requireFormat(table, table.storage());
+    for (Column column : table.allColumns()) {
+      if (containsType(column.type(), TypeKind.CHAR)) {
+        throw notConvertible(
+            table.name(), "Iceberg would treat the padding of " + column.name() + " as data");
+      }
+    }
+  }
+
+  private static void requireFormat(TableSnapshot table, StorageFormat format) {
+    if (!FORMATS.contains(format.kind())) {
+      throw notConvertible(table.name(), "not all of it is stored as ORC, Parquet or Avro");
+    }
+    for (Column column : table.columns()) {
+      if (format.kind() != StorageFormat.Kind.ORC
+          && containsType(column.type(), TypeKind.TIMESTAMPLOCALTZ)) {
+        throw notConvertible(table.name(), "Iceberg stores " + column.name() + " differently");
+      }
+    }
+  }
+
+  private static boolean containsType(DataType type, TypeKind kind) {
+    return type.kind() == kind
+        || type.children().stream().anyMatch(part -> containsType(part, kind));
+  }
+
+  /**
+   * Converts the table while it is locked.
+   *
+   * @param lister reads the table and lists its files; called when the lock is held
+   * @param properties further properties of the Iceberg table
+   */
+  public void convert(Supplier<Source> lister, Map<String, String> properties) {
+    try {
+      catalog.commits().runLocked(caller, name, () -> convertLocked(lister.get(), properties));
+    } catch (RuntimeException e) {
+      throw IcebergCatalog.translate(name, e);
+    }
+  }
+
+  private void convertLocked(Source source, Map<String, String> properties) {
+    TableSnapshot table = source.table();
+    requireConvertible(table);
+    String location = catalog.normalize(table.location());
+    TableMetadata empty =
+        IcebergCatalog.firstMetadata(definition(table, properties), List.of(), location);
+    Set<FileSchema> schemas = new LinkedHashSet<>();
+    List<org.apache.iceberg.DataFile> files = new ArrayList<>();
+    for (int i = 0; i < source.partitions().size(); i++) {
+      PartitionSnapshot partition = source.partitions().get(i);
+      requireFormat(table, partition.storage());
+      for (DataFile file : source.files().get(i)) {
+        if (file.length() > 0) {
+          files.add(describe(table, empty, partition, file, schemas));
+        }
+      }
+    }
+    MetastoreOperations operations =
+        new MetastoreOperations(
+            catalog,
+            caller.hdfsUser(),
+            name,
+            location,
+            (base, next, file) -> register(next, file, properties));
+    operations.useMetadataDirectory(METADATA_DIRECTORY);
+    Transaction creation =
+        org.apache.iceberg.Transactions.createTableTransaction(
+            name.toString(), operations, empty, report -> {});
+    creation
+        .updateProperties()
+        .set(TableProperties.DEFAULT_NAME_MAPPING, nameMapping(table, empty, schemas))
+        .commit();
+    AppendFiles append = creation.newFastAppend();
+    files.forEach(append::appendFile);
+    append.commit();
+    creation.commitTransaction();
+    if (table.isPartitioned()) {
+      removePartitions(operations.current());
+    }
+  }
+
+  private static NewTable definition(TableSnapshot table, Map<String, String> properties) {
+    Map<String, String> parameters = new HashMap<>(table.parameters());
+    parameters
+        .keySet()
+        .removeIf(key -> describesPlainTable(key) || !IcebergProperties.isSettable(key));
+    parameters.put(
+        IcebergProperties.FILE_FORMAT, table.storage().kind().name().toLowerCase(Locale.ROOT));
+    parameters.putAll(properties);
+    return new NewTable(
+        table.name(),
+        table.kind() == TableKind.EXTERNAL_TABLE,
+        table.owner(),
+        Optional.of(table.location()),
+        MetastoreEntry.FORMAT,
+        table.columns(),
+        table.partitionColumns(),
+        Optional.empty(),
+        Optional.empty(),
+        parameters);
+  }
+
+  private static boolean describesPlainTable(String parameter) {
+    return PLAIN_TABLE_PREFIXES.stream().anyMatch(parameter::startsWith);
+  }
+
+  /**
+   * Returns the manifest entry of a file.
+   *
+   * @param schemas receives the file's own schema
+   */
+  private org.apache.iceberg.DataFile describe(
+      TableSnapshot table,
+      TableMetadata metadata,
+      PartitionSnapshot partition,
+      DataFile file,
+      Set<FileSchema> schemas) {
+    caller.cancellation().check();
+    String path = catalog.normalize(file.path());
+    if (!path.startsWith(metadata.location() + "/")) {
+      throw notConvertible(
+          name, "partition " + partition.name() + " is outside of the table's location");
+    }
+    HdfsAccess hdfs = catalog.tables().hdfs().as(caller.hdfsUser());
+    ImportedFile imported =
+        ImportedFile.read(hdfs, file, partition.storage().withTableParameters(table.parameters()));
+    if (schemas.add(imported.schema()) && imported.format() == FileFormat.AVRO) {
+      requireAllColumns(table, imported.schema());
+    }
+    PartitionSpec spec = metadata.spec();
+    PartitionData values = new PartitionData(spec.partitionType());
+    for (int i = 0; i < partition.values().size(); i++) {
+      NestedField key = spec.partitionType().fields().get(i);
+      values.set(i, IcebergSchemas.value(key.type(), partition.values().get(i)));
+    }
+    DataFiles.Builder entry =
+        DataFiles.builder(spec)
+            .withPath(path)
+            .withFormat(imported.format())
+            .withFileSizeInBytes(file.length())
+            .withRecordCount(imported.rowCount());
+    return (spec.isPartitioned() ? entry.withPartition(values) : entry).build();
+  }
+
+  /** An Avro table fills a missing column with its default value, but Iceberg would read NULL. */
+  private void requireAllColumns(TableSnapshot table, FileSchema file) {
+    for (Column column : table.columns()) {
+      if (file.fields().stream().noneMatch(field -> field.name().equalsIgnoreCase(column.name()))) {
+        throw notConvertible(name, "an Avro file lacks the column " + column.name());
+      }
+    }
+  }
+
+  private String nameMapping(TableSnapshot table, TableMetadata metadata, Set<FileSchema> schemas) {
+    List<NestedField> stored = metadata.schema().columns().subList(0, table.columns().size());
+    try {
+      return NameMappingParser.toJson(ImportedNames.mapping(stored, schemas));
+    } catch (IllegalArgumentException e) {
+      throw notConvertible(name, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Makes the table an Iceberg table in one call. Its partitions stay in the metastore for now, so
+   * that the table has all its rows whether or not the call succeeds.
+   */
+  private void register(TableMetadata metadata, String file, Map<String, String> properties) {
+    Table table = catalog.loadEntry(name);
+    Map<String, String> stored = StorageFormats.withoutNulls(table.getParameters());
+    stored.keySet().removeIf(IcebergConversion::describesPlainTable);
+    stored.putAll(new TableTags(properties).tagParameters());
+    stored.put("EXTERNAL", "TRUE");
+    stored.put("storage_handler", MetastoreEntry.STORAGE_HANDLER);
+    table.setParameters(MetastoreEntry.parameters(stored, null, metadata, file));
+    table.setTableType(TableKind.EXTERNAL_TABLE.name());
+    StorageDescriptor descriptor = StorageFormats.descriptor(MetastoreEntry.FORMAT);
+    descriptor.setLocation(table.getSd().getLocation());
+    descriptor.setCols(table.getSd().getCols());
+    table.setSd(descriptor);
+    caller.cancellation().preventCancellation();
+    catalog.commits().alter(name, table, Map.of());
+  }
+
+  /** Removes the partitions from the metastore, and makes the partition keys ordinary columns. */
+  private void removePartitions(TableMetadata metadata) {
+    try {
+      catalog.commits().dropPartitionsKeepingFiles(name);
+      Table table = catalog.loadEntry(name);
+      table.setPartitionKeys(new ArrayList<>());
+      table.getSd().setCols(MetastoreObjects.fields(MetastoreEntry.columns(metadata)));
+      // The option is HiveMetaHook.ALLOW_PARTITION_KEY_CHANGE.
+      catalog.commits().alter(name, table, Map.of("allow_partition_key_change", "true"));
+    } catch (NyalaException e) {
+      throw new NyalaException(
+          e.code(),
+          "Table "
+              + name
+              + " is an Iceberg table now, but the metastore still has its partition keys, so Hive"
+              + " cannot use it: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  private static NyalaException notConvertible(TableName table, String reason) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "Table "
+            + table
+            + " cannot be converted to Iceberg: "
+            + reason
+            + ". Copy its rows with CREATE TABLE … STORED BY ICEBERG AS");
+  }
+}

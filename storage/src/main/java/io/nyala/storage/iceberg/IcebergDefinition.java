@@ -1,0 +1,68 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.PartitionTransform.Kind;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.type.DataType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.TableMetadata;
+
+/**
+ * The parts of an Iceberg table's definition that only its metadata file has.
+ *
+ * @param partitioning how new rows are partitioned
+ * @param columnsOfAllVersions one column for each name in any schema of the table. Old snapshots
+ *     and partitions show values under these names. The types are always STRING
+ */
+public record IcebergDefinition(
+    int formatVersion, List<PartitionTransform> partitioning, List<Column> columnsOfAllVersions) {
+  /** The class that follows STORED BY in Hive. */
+  public static final String STORAGE_HANDLER = MetastoreEntry.STORAGE_HANDLER;
+
+  /** The classes that the metastore names for an Iceberg table. */
+  public static final StorageFormat FORMAT = MetastoreEntry.FORMAT;
+
+  /** Matches the names of transforms in Iceberg's specification, such as {@code bucket[8]}. */
+  private static final Pattern TRANSFORM =
+      Pattern.compile("(identity|year|month|day|hour|bucket|truncate)(?:\\[([0-9]{1,10})])?");
+
+  public IcebergDefinition {
+    partitioning = List.copyOf(partitioning);
+    columnsOfAllVersions = List.copyOf(columnsOfAllVersions);
+  }
+
+  /** Returns the current definition of the table to which a snapshot belongs. */
+  public static IcebergDefinition of(IcebergSnapshot snapshot) {
+    TableMetadata metadata = snapshot.metadata();
+    return new IcebergDefinition(
+        metadata.formatVersion(),
+        partitioning(metadata),
+        metadata.schemas().stream()
+            .flatMap(schema -> schema.columns().stream())
+            .map(field -> new Column(IcebergTypes.name(field), DataType.STRING, ""))
+            .distinct()
+            .toList());
+  }
+
+  /** Leaves out the transform {@code void}, which marks a removed field in format version 1. */
+  private static List<PartitionTransform> partitioning(TableMetadata metadata) {
+    List<PartitionTransform> transforms = new ArrayList<>();
+    for (PartitionField field : metadata.spec().fields()) {
+      Matcher transform = TRANSFORM.matcher(field.transform().toString());
+      if (transform.matches()) {
+        transforms.add(
+            new PartitionTransform(
+                Kind.valueOf(transform.group(1).toUpperCase(Locale.ROOT)),
+                metadata.schema().findColumnName(field.sourceId()).toLowerCase(Locale.ROOT),
+                transform.group(2) == null ? 0 : Integer.parseInt(transform.group(2))));
+      }
+    }
+    return transforms;
+  }
+}

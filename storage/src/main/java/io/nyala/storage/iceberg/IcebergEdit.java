@@ -1,0 +1,90 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.ValidationException;
+
+/**
+ * Runs one ALTER TABLE or TRUNCATE on an Iceberg table. If another writer commits first, the change
+ * is computed again from the new metadata. Errors quote Iceberg's library, so the user must be
+ * permitted to read the whole table.
+ */
+public final class IcebergEdit {
+  private static final int MAX_ATTEMPTS = 10;
+
+  private final IcebergCatalog catalog;
+  private final IcebergCaller caller;
+  private final TableName name;
+
+  public IcebergEdit(IcebergCatalog catalog, IcebergCaller caller, TableName name) {
+    this.catalog = catalog;
+    this.caller = caller;
+    this.name = name;
+  }
+
+  /** Returns the changes of columns, partitioning and properties. */
+  public DefinitionEdits definition() {
+    return new DefinitionEdits(this);
+  }
+
+  /** Returns the changes of branches, tags and the current snapshot. */
+  public SnapshotEdits snapshots() {
+    return new SnapshotEdits(this);
+  }
+
+  /** Returns the operations that delete unused files. */
+  public FileCleanup cleanup() {
+    return new FileCleanup(this);
+  }
+
+  IcebergCatalog catalog() {
+    return catalog;
+  }
+
+  IcebergCaller caller() {
+    return caller;
+  }
+
+  TableName name() {
+    return name;
+  }
+
+  /** Loads the table and passes it to work that commits at most once. */
+  void run(Consumer<BaseTable> work) {
+    run(parameters -> {}, work);
+  }
+
+  /**
+   * Works as {@link #run(Consumer)}.
+   *
+   * @param parameterEdit changes the table's parameters in the metastore together with the commit
+   */
+  void run(Consumer<Map<String, String>> parameterEdit, Consumer<BaseTable> work) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        work.accept(IcebergCatalog.asTable(name, catalog.open(caller, name, parameterEdit)));
+        return;
+      } catch (CommitFailedException e) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw IcebergCatalog.translate(name, e);
+        }
+      } catch (IllegalArgumentException | ValidationException e) {
+        throw refused(String.valueOf(e.getMessage()));
+      } catch (RuntimeException e) {
+        throw IcebergCatalog.translate(name, e);
+      }
+    }
+  }
+
+  /** Returns the error for a change that the table's state does not permit. */
+  NyalaException refused(String reason) {
+    return HiveErrors.ddlTask(
+        ErrorCode.ALTER_FAILED, "Cannot change the Iceberg table " + name + ". " + reason);
+  }
+}

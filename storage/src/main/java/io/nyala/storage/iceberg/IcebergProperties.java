@@ -1,0 +1,145 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.iceberg.TableProperties;
+
+/** Decides which properties of an Iceberg table a statement may set, and to which values. */
+public final class IcebergProperties {
+  /** The table property with the format of new data files. */
+  public static final String FILE_FORMAT = TableProperties.DEFAULT_FILE_FORMAT;
+
+  public static final String FORMAT_VERSION = TableProperties.FORMAT_VERSION;
+
+  /**
+   * Properties, in lower case, that decide which files or columns are read, where files are
+   * written, or which classes and keys other engines load.
+   */
+  private static final Set<String> PROTECTED_NAMES =
+      Set.of(
+          "location",
+          "name",
+          "io-impl",
+          "metadata_hash",
+          "write.data.path",
+          "write.metadata.path",
+          "write.folder-storage.path",
+          "write.object-storage.path",
+          "write.location-provider.impl",
+          "schema.name-mapping.default");
+
+  private static final List<String> PROTECTED_PREFIXES =
+      List.of("encryption.", "iceberg.catalog", "iceberg.mr.");
+
+  private static final List<String> ROW_CHANGE_MODES = List.of("copy-on-write", "merge-on-read");
+  private static final List<String> BOOLEANS = List.of("true", "false");
+
+  /** The permitted values, in lower case, of the properties that have a fixed list of them. */
+  private static final Map<String, List<String>> PERMITTED_VALUES =
+      Map.of(
+          FORMAT_VERSION,
+          List.of("1", "2", "3"),
+          FILE_FORMAT,
+          List.of("parquet", "orc", "avro"),
+          TableProperties.DELETE_MODE,
+          ROW_CHANGE_MODES,
+          TableProperties.UPDATE_MODE,
+          ROW_CHANGE_MODES,
+          TableProperties.MERGE_MODE,
+          ROW_CHANGE_MODES,
+          TableProperties.METADATA_COMPRESSION,
+          List.of("none", "gzip"),
+          TableProperties.HIVE_LOCK_ENABLED,
+          BOOLEANS,
+          TableProperties.GC_ENABLED,
+          BOOLEANS,
+          MetastoreEntry.PURGE,
+          BOOLEANS);
+
+  /**
+   * Properties that the library parses as numbers during a commit. With another value, no commit
+   * would succeed any more, not even the one that corrects the value.
+   */
+  private static final List<String> NUMERIC_PREFIXES =
+      List.of(
+          "commit.retry.",
+          "commit.status-check.",
+          "history.expire.",
+          TableProperties.METADATA_PREVIOUS_VERSIONS_MAX);
+
+  private IcebergProperties() {}
+
+  /** Returns whether a statement may set or remove a property. */
+  public static boolean isSettable(String name) {
+    String lowerCase = name.toLowerCase(Locale.ROOT);
+    if (TableTags.isKey(name) || name.equals(FORMAT_VERSION)) {
+      return true;
+    }
+    return !MetastoreEntry.isMetastoreOnly(name)
+        && !TableProperties.RESERVED_PROPERTIES.contains(lowerCase)
+        && !PROTECTED_NAMES.contains(lowerCase)
+        && PROTECTED_PREFIXES.stream().noneMatch(lowerCase::startsWith);
+  }
+
+  /**
+   * Checks the names of properties that a statement sets or removes.
+   *
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  public static void requireSettable(TableName table, Collection<String> names) {
+    for (String name : names) {
+      if (!isSettable(name)) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "Changing the property '"
+                + name
+                + "' is not supported for the Iceberg table "
+                + table
+                + ": the property describes the table's state or decides which files are used."
+                + " Leave it out");
+      }
+    }
+  }
+
+  /**
+   * Checks the names and values of properties that a statement sets.
+   *
+   * @throws NyalaException NOT_SUPPORTED, SEMANTIC_ERROR
+   */
+  public static void requireValid(TableName table, Map<String, String> properties) {
+    requireSettable(table, properties.keySet());
+    properties.forEach(
+        (name, value) -> {
+          List<String> permitted = PERMITTED_VALUES.get(name);
+          if (permitted != null && !permitted.contains(value.toLowerCase(Locale.ROOT))) {
+            throw invalidValue(table, name, value, "one of " + String.join(", ", permitted));
+          }
+          // only ages are parsed as 64-bit numbers
+          String number = name.endsWith("-age-ms") ? "[0-9]{1,18}" : "[0-9]{1,9}";
+          if (NUMERIC_PREFIXES.stream().anyMatch(name::startsWith) && !value.matches(number)) {
+            throw invalidValue(table, name, value, "a whole number");
+          }
+        });
+  }
+
+  private static NyalaException invalidValue(
+      TableName table, String name, String value, String expected) {
+    return new NyalaException(
+        ErrorCode.SEMANTIC_ERROR,
+        "The Iceberg table "
+            + table
+            + " cannot have '"
+            + name
+            + "'='"
+            + value
+            + "'; use "
+            + expected);
+  }
+}

@@ -1,0 +1,93 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.source.Split;
+import io.nyala.storage.avro.AvroReader;
+import io.nyala.storage.format.FileField;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.ImportedNames.FileSchema;
+import io.nyala.storage.orc.OrcReaders;
+import io.nyala.storage.orc.OrcRowCounts;
+import io.nyala.storage.parquet.ParquetReaders;
+import io.nyala.storage.partition.DataFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.apache.avro.file.DataFileStream;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.FileFormat;
+
+/** What a manifest and a name mapping need to know about one file of a plain table. */
+record ImportedFile(FileFormat format, long rowCount, FileSchema schema) {
+  /**
+   * Reads the footer of an ORC or Parquet file, or all blocks of an Avro file.
+   *
+   * @param storage the format of the file's partition, with the table's parameters
+   */
+  static ImportedFile read(HdfsAccess hdfs, DataFile file, StorageFormat storage) {
+    Path path = new Path(file.path());
+    FileSystem files = hdfs.fileSystem(path);
+    Split split = wholeFile(file, storage);
+    Map<String, String> properties = storage.serdeProperties();
+    try {
+      return switch (storage.kind()) {
+        case ORC ->
+            of(
+                FileFormat.ORC,
+                new OrcRowCounts().rows(hdfs, file),
+                OrcReaders.fields(files, hdfs.configuration(), split),
+                !"false".equalsIgnoreCase(properties.get("orc.force.positional.evolution")));
+        case PARQUET ->
+            of(
+                FileFormat.PARQUET,
+                ParquetReaders.countRows(files, split),
+                ParquetReaders.fields(files, split),
+                "true".equalsIgnoreCase(properties.get("parquet.column.index.access")));
+        case AVRO -> {
+          List<FileField> fields = AvroReader.fields(files, split);
+          yield of(FileFormat.AVRO, countAvroRows(files, path), fields, false);
+        }
+        default -> throw new IllegalArgumentException("Iceberg has no format " + storage.kind());
+      };
+    } catch (IOException e) {
+      throw HdfsAccess.failed("read", path, e);
+    }
+  }
+
+  private static ImportedFile of(
+      FileFormat format, long rowCount, List<FileField> fields, boolean isPositional) {
+    return new ImportedFile(format, rowCount, new FileSchema(fields, isPositional));
+  }
+
+  private static long countAvroRows(FileSystem files, Path path) throws IOException {
+    long rows = 0;
+    try (InputStream in = files.open(path);
+        DataFileStream<Object> blocks = new DataFileStream<>(in, new GenericDatumReader<>())) {
+      while (blocks.hasNext()) {
+        rows += blocks.getBlockCount();
+        var unused = blocks.nextBlock();
+      }
+    }
+    return rows;
+  }
+
+  private static Split wholeFile(DataFile file, StorageFormat storage) {
+    return new Split(
+        0,
+        file.path(),
+        file.fileId(),
+        file.length(),
+        file.modificationTime(),
+        0,
+        file.length(),
+        storage,
+        List.of(),
+        List.of(),
+        List.of(),
+        OptionalInt.empty());
+  }
+}

@@ -1,0 +1,142 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.storage.format.FileField;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.iceberg.mapping.MappedField;
+import org.apache.iceberg.mapping.MappedFields;
+import org.apache.iceberg.mapping.NameMapping;
+import org.apache.iceberg.types.Types.NestedField;
+
+/**
+ * Builds the name mapping of a converted table. The files of a plain table have no field ids, and
+ * its readers find columns by position or by name in any case. Iceberg's readers find them by the
+ * exact names in the mapping. So each field is mapped to all names that it has in the files, such
+ * as {@code _col0} in ORC files that Hive has written.
+ */
+final class ImportedNames {
+  /**
+   * The fields of some files of the plain table.
+   *
+   * @param isPositional whether the plain table finds columns in these files by position. Fields of
+   *     structs are always found by name
+   */
+  record FileSchema(List<FileField> fields, boolean isPositional) {}
+
+  /** Receives a field of the table and the file's fields at the same level of nesting. */
+  private interface MatchVisitor {
+    /**
+     * @param position index in {@code candidates} that the plain table reads; -1 for none
+     */
+    void visit(NestedField field, List<FileField> candidates, int position);
+  }
+
+  private final Map<Integer, Set<String>> namesById = new HashMap<>();
+
+  private ImportedNames() {}
+
+  /**
+   * Returns the mapping with which every column keeps its values.
+   *
+   * @param columns the columns that the files store, without partition columns
+   * @throws IllegalArgumentException with a reason for the user if no such mapping exists
+   */
+  static NameMapping mapping(List<NestedField> columns, Set<FileSchema> files) {
+    ImportedNames names = new ImportedNames();
+    for (FileSchema file : files) {
+      if (file.fields().stream().anyMatch(field -> field.id() != FileField.NO_ID)) {
+        throw new IllegalArgumentException("its files have field ids of another table");
+      }
+      match(columns, file.fields(), file.isPositional(), names::record);
+    }
+    for (FileSchema file : files) {
+      match(columns, file.fields(), file.isPositional(), names::requireSameField);
+    }
+    return NameMapping.of(names.toMappedFields(columns, /* areNamed= */ true));
+  }
+
+  private static void match(
+      List<NestedField> fields,
+      List<FileField> stored,
+      boolean isPositional,
+      MatchVisitor visitor) {
+    for (int i = 0; i < fields.size(); i++) {
+      NestedField field = fields.get(i);
+      int position = isPositional ? (i < stored.size() ? i : -1) : indexOf(field.name(), stored);
+      visitor.visit(field, stored, position);
+      if (position >= 0) {
+        matchParts(field, stored.get(position), visitor);
+      }
+    }
+  }
+
+  private static void matchParts(NestedField field, FileField stored, MatchVisitor visitor) {
+    List<NestedField> parts = IcebergTypes.parts(field);
+    if (field.type().isStructType()) {
+      match(parts, stored.children(), /* isPositional= */ false, visitor);
+    } else if (parts.size() == stored.children().size()) {
+      for (int i = 0; i < parts.size(); i++) {
+        matchParts(parts.get(i), stored.children().get(i), visitor);
+      }
+    } else {
+      throw new IllegalArgumentException("a file has another type for " + field.name());
+    }
+  }
+
+  private static int indexOf(String name, List<FileField> stored) {
+    for (int i = 0; i < stored.size(); i++) {
+      if (stored.get(i).name().equalsIgnoreCase(name)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private void record(NestedField field, List<FileField> candidates, int position) {
+    Set<String> names = namesById.computeIfAbsent(field.fieldId(), id -> new LinkedHashSet<>());
+    if (position >= 0) {
+      names.add(candidates.get(position).name());
+    }
+  }
+
+  /** Checks that the mapped names find the field that the plain table reads, and no other. */
+  private void requireSameField(NestedField field, List<FileField> candidates, int position) {
+    Set<String> names = namesById.get(field.fieldId());
+    for (int i = 0; i < candidates.size(); i++) {
+      if (i != position && names.contains(candidates.get(i).name())) {
+        throw new IllegalArgumentException(
+            "its files use the name " + candidates.get(i).name() + " for different columns");
+      }
+    }
+  }
+
+  /**
+   * @param areNamed false for the element of a list and the key and value of a map, whose names in
+   *     a mapping are fixed
+   */
+  private MappedFields toMappedFields(List<NestedField> fields, boolean areNamed) {
+    List<MappedField> mapped = new ArrayList<>();
+    Set<String> usedNames = new LinkedHashSet<>();
+    for (NestedField field : fields) {
+      Set<String> names =
+          areNamed ? namesById.getOrDefault(field.fieldId(), Set.of()) : Set.of(field.name());
+      for (String name : names) {
+        if (!usedNames.add(name)) {
+          throw new IllegalArgumentException(
+              "its files use the name " + name + " for different columns");
+        }
+      }
+      List<NestedField> parts = IcebergTypes.parts(field);
+      mapped.add(
+          MappedField.of(
+              field.fieldId(),
+              names,
+              parts.isEmpty() ? null : toMappedFields(parts, field.type().isStructType())));
+    }
+    return MappedFields.of(mapped);
+  }
+}

@@ -1,0 +1,186 @@
+package io.nyala.storage.iceberg;
+
+import io.nyala.spi.catalog.TableVersion;
+import io.nyala.spi.expression.Expression.Literal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.iceberg.ManageSnapshots;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.SnapshotRef;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.expressions.Expression;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.types.Types.NestedField;
+import org.apache.iceberg.util.SnapshotUtil;
+
+/**
+ * Changes the branches and tags of an Iceberg table, and which snapshot is the current one. No file
+ * is deleted, so every change can be undone until snapshots expire.
+ */
+public final class SnapshotEdits {
+  private final IcebergEdit edit;
+
+  SnapshotEdits(IcebergEdit edit) {
+    this.edit = edit;
+  }
+
+  /**
+   * How long EXPIRE_SNAPSHOTS keeps a reference and its snapshots. Empty values mean that the
+   * table's properties apply.
+   *
+   * @param minSnapshots the number of snapshots that a branch keeps at least
+   * @param maxSnapshotAge the age up to which a branch keeps its snapshots
+   */
+  public record Retention(
+      Optional<Duration> maxReferenceAge,
+      OptionalInt minSnapshots,
+      Optional<Duration> maxSnapshotAge) {}
+
+  /** Creates a branch. In a table without snapshots, it begins with an empty snapshot. */
+  public void createBranch(String name, TableVersion start, Retention retention) {
+    edit.run(
+        table -> {
+          requireUnusedName(table, name);
+          ManageSnapshots update = table.manageSnapshots();
+          if (table.currentSnapshot() == null && start.equals(TableVersion.CURRENT)) {
+            update.createBranch(name);
+          } else {
+            update.createBranch(name, snapshotId(table, start));
+          }
+          retention.maxReferenceAge().ifPresent(age -> update.setMaxRefAgeMs(name, age.toMillis()));
+          retention.minSnapshots().ifPresent(count -> update.setMinSnapshotsToKeep(name, count));
+          retention
+              .maxSnapshotAge()
+              .ifPresent(age -> update.setMaxSnapshotAgeMs(name, age.toMillis()));
+          update.commit();
+        });
+  }
+
+  public void createTag(String name, TableVersion version, Optional<Duration> maxAge) {
+    edit.run(
+        table -> {
+          requireUnusedName(table, name);
+          ManageSnapshots update =
+              table.manageSnapshots().createTag(name, snapshotId(table, version));
+          maxAge.ifPresent(age -> update.setMaxRefAgeMs(name, age.toMillis()));
+          update.commit();
+        });
+  }
+
+  private void requireUnusedName(Table table, String name) {
+    if (table.refs().containsKey(name) || name.equals(SnapshotRef.MAIN_BRANCH)) {
+      throw edit.refused("It already has a branch or tag '" + name + "'");
+    }
+  }
+
+  /** Drops a branch or a tag. Its snapshots stay until they expire. */
+  public void dropReference(String name, boolean isBranch, boolean ifExists) {
+    edit.run(
+        table -> {
+          if (ifExists && !table.refs().containsKey(name)) {
+            return;
+          }
+          ManageSnapshots update = table.manageSnapshots();
+          (isBranch ? update.removeBranch(name) : update.removeTag(name)).commit();
+        });
+  }
+
+  /** Makes an ancestor of the current snapshot the current one. */
+  public void rollBackTo(long snapshotId) {
+    edit.run(table -> table.manageSnapshots().rollbackTo(snapshotId).commit());
+  }
+
+  /** Makes the newest ancestor that is older than a time the current snapshot. */
+  public void rollBackTo(Instant time) {
+    edit.run(table -> table.manageSnapshots().rollbackToTime(time.toEpochMilli()).commit());
+  }
+
+  /** Makes any snapshot the current one. */
+  public void setCurrent(TableVersion version) {
+    edit.run(
+        table -> table.manageSnapshots().setCurrentSnapshot(snapshotId(table, version)).commit());
+  }
+
+  /** Moves a branch to the snapshot of another reference, which must be its descendant. */
+  public void fastForward(String branch, String target) {
+    edit.run(table -> table.manageSnapshots().fastForwardBranch(branch, target).commit());
+  }
+
+  /** Applies the changes of a snapshot, usually one of a branch, to the current snapshot. */
+  public void cherryPick(long snapshotId) {
+    edit.run(table -> table.manageSnapshots().cherrypick(snapshotId).commit());
+  }
+
+  /** Merges the data manifests of the current snapshot into as few as their target size allows. */
+  public void rewriteManifests() {
+    edit.run(
+        table -> {
+          if (table.currentSnapshot() != null) {
+            // With one key for all files, the library starts a new manifest only at the target
+            // size. A key for each partition would give one manifest for each partition.
+            table.rewriteManifests().clusterBy(file -> 0).commit();
+          }
+        });
+  }
+
+  /**
+   * Removes rows by removing whole files from the current snapshot.
+   *
+   * @param partition values by the names of columns with an identity transform; empty for all rows
+   */
+  public void truncate(Map<String, Literal> partition) {
+    edit.run(
+        table -> {
+          Expression rows = Expressions.alwaysTrue();
+          for (Map.Entry<String, Literal> key : partition.entrySet()) {
+            rows = Expressions.and(rows, hasValue(table, key.getKey(), key.getValue()));
+          }
+          try {
+            table.newDelete().deleteFromRowFilter(rows).commit();
+          } catch (ValidationException e) {
+            throw edit.refused(
+                "Some of its files were written with other partitioning, and may contain rows of"
+                    + " several partitions. Use DELETE");
+          }
+        });
+  }
+
+  private Expression hasValue(Table table, String column, Literal value) {
+    for (PartitionField field : table.spec().fields()) {
+      NestedField source = table.schema().findField(field.sourceId());
+      if (field.transform().isIdentity() && IcebergTypes.name(source).equals(column)) {
+        Object converted = IcebergSchemas.value(source.type(), value);
+        return converted == null
+            ? Expressions.isNull(source.name())
+            : Expressions.equal(source.name(), converted);
+      }
+    }
+    throw edit.refused("It is not partitioned by the values of " + column + ". Use DELETE");
+  }
+
+  private long snapshotId(Table table, TableVersion version) {
+    if (version instanceof TableVersion.SnapshotId snapshot) {
+      if (table.snapshot(snapshot.id()) == null) {
+        throw edit.refused("It has no snapshot " + snapshot.id());
+      }
+      return snapshot.id();
+    }
+    if (version instanceof TableVersion.AsOf asOf) {
+      return SnapshotUtil.snapshotIdAsOfTime(table, asOf.time().toEpochMilli());
+    }
+    if (version instanceof TableVersion.Reference reference) {
+      if (!table.refs().containsKey(reference.name())) {
+        throw edit.refused("It has no branch or tag '" + reference.name() + "'");
+      }
+      return table.refs().get(reference.name()).snapshotId();
+    }
+    if (table.currentSnapshot() == null) {
+      throw edit.refused("It has no snapshot yet. Insert rows first");
+    }
+    return table.currentSnapshot().snapshotId();
+  }
+}
