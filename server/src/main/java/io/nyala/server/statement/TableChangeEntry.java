@@ -24,6 +24,13 @@ public final class TableChangeEntry<C extends TableChange>
   private boolean alterSuffices;
   private @Nullable String transactionalRefusalReason;
   private @Nullable TableChangeHandler<C> handler;
+  private @Nullable IcebergHandler<C> icebergHandler;
+
+  /** Compiles a change of an Iceberg table. Such a change never has a PARTITION clause. */
+  @FunctionalInterface
+  public interface IcebergHandler<C> {
+    CompiledStatement compile(StatementContext context, TableSnapshot table, C change);
+  }
 
   TableChangeEntry(StatementTable table, StatementSection section, Class<C> type) {
     super(table, section, type);
@@ -65,6 +72,26 @@ public final class TableChangeEntry<C extends TableChange>
     return this;
   }
 
+  /** Sets the handler for Iceberg tables. Without one, the change is refused for them. */
+  public TableChangeEntry<C> onIceberg(IcebergHandler<C> compiling) {
+    icebergHandler = compiling;
+    return this;
+  }
+
+  /** Adds the entry of a change that is refused for all tables except Iceberg tables. */
+  public void handleOnlyIceberg(IcebergHandler<C> compiling) {
+    onIceberg(compiling)
+        .handle(
+            (context, table, partition, change) -> {
+              throw new NyalaException(
+                  ErrorCode.NOT_SUPPORTED,
+                  name()
+                      + " is only for Iceberg tables, and "
+                      + table.name()
+                      + " is none. See ALTER TABLE … CONVERT TO ICEBERG");
+            });
+  }
+
   /** Sets the handler and adds the entry to the table. */
   public void handle(TableChangeHandler<C> compiling) {
     handler = compiling;
@@ -93,6 +120,12 @@ public final class TableChangeEntry<C extends TableChange>
               + table.name()
               + " cannot be changed this way: "
               + transactionalRefusalReason);
+    }
+    if (table.isIceberg()) {
+      if (icebergHandler != null && statement.partition().isEmpty()) {
+        return icebergHandler.compile(context, table, type().cast(statement.change()));
+      }
+      table.requireNotIceberg("This form of ALTER TABLE");
     }
     return Objects.requireNonNull(handler)
         .compile(context, table, statement.partition(), type().cast(statement.change()));

@@ -68,6 +68,7 @@ final class StatementProbe implements AutoCloseable {
           .table("create table w (a int, b string)")
           .table(
               "create table acid (a int, b string) stored as orc tblproperties ('transactional'='true')")
+          .table("create table ice (a int, b string) tblproperties ('table_type'='ICEBERG')")
           .view("v", "select a from t");
   private final Planner planner = new Planner(BuiltInFunctions.registry(), GrammarLimits.DEFAULT);
   private final CoordinatorStorage storage;

@@ -49,6 +49,9 @@ public final class FileCleanup {
   /** Largest number of old files that the search for orphans keeps in memory. */
   private static final int MAX_LISTED_FILES = 2_000_000;
 
+  /** The id that Iceberg's metadata uses for "no snapshot". */
+  private static final long NO_SNAPSHOT_ID = -1;
+
   private final IcebergEdit edit;
 
   FileCleanup(IcebergEdit edit) {
@@ -104,6 +107,11 @@ public final class FileCleanup {
           OwnedFiles owned = ownedFiles(table);
           Collection<String> unused = new ConcurrentLinkedQueue<>();
           ExpireSnapshots update = table.expireSnapshots().deleteWith(unused::add);
+          if (table.currentSnapshot() != null) {
+            // Naming any id makes the library compare all snapshots to find unused files
+            // (RemoveSnapshots). Its quicker method misses files that a retained snapshot removed.
+            update.expireSnapshotId(NO_SNAPSHOT_ID);
+          }
           selection.accept(table, update);
           update.commit();
           delete(table, unused.stream().filter(owned::contains).toList());

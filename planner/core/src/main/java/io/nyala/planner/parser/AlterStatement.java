@@ -6,10 +6,13 @@ import io.nyala.planner.parser.DefinitionStatement.CreateView;
 import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.spi.catalog.PartitionTransform;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * ALTER statements for tables, views and databases. ADD PARTITION and DROP PARTITION are {@link
@@ -213,6 +216,90 @@ public sealed interface AlterStatement extends Statement {
 
   /** CONCATENATE, which exists only for managed tables. */
   record Concatenate() implements TableChange {}
+
+  /** CONVERT TO ICEBERG [TBLPROPERTIES (…)]. */
+  record ConvertToIceberg(Map<String, String> properties) implements TableChange {
+    public ConvertToIceberg {
+      properties = Map.copyOf(properties);
+    }
+  }
+
+  /** SET PARTITION SPEC of an Iceberg table. */
+  record SetPartitionSpec(List<PartitionTransform> transforms) implements TableChange {
+    public SetPartitionSpec {
+      transforms = List.copyOf(transforms);
+    }
+  }
+
+  /** The way in which a statement identifies a snapshot of an Iceberg table. */
+  sealed interface SnapshotChoice {
+    record ById(long id) implements SnapshotChoice {}
+
+    record ByTime(String time) implements SnapshotChoice {}
+
+    /** The snapshot of a branch or tag. */
+    record ByReference(String name) implements SnapshotChoice {}
+  }
+
+  /**
+   * CREATE BRANCH and CREATE TAG.
+   *
+   * @param name case-sensitive
+   * @param snapshot empty for the current snapshot
+   * @param maxAge the time after RETAIN
+   * @param minSnapshots the number after WITH SNAPSHOT RETENTION
+   * @param maxSnapshotAge the time after WITH SNAPSHOT RETENTION
+   */
+  record CreateReference(
+      String name,
+      boolean isBranch,
+      Optional<SnapshotChoice> snapshot,
+      Optional<Duration> maxAge,
+      OptionalInt minSnapshots,
+      Optional<Duration> maxSnapshotAge)
+      implements TableChange {}
+
+  /** DROP BRANCH and DROP TAG. */
+  record DropReference(String name, boolean isBranch, boolean ifExists) implements TableChange {}
+
+  /** EXECUTE ROLLBACK, to a snapshot that is chosen by id or by time. */
+  record Rollback(SnapshotChoice snapshot) implements TableChange {}
+
+  /** EXECUTE SET_CURRENT_SNAPSHOT. */
+  record SetCurrentSnapshot(SnapshotChoice snapshot) implements TableChange {}
+
+  /** EXECUTE FAST-FORWARD: moves a branch to the snapshot of the reference {@code target}. */
+  record FastForward(String branch, String target) implements TableChange {}
+
+  /** EXECUTE CHERRY-PICK. */
+  record CherryPick(long snapshotId) implements TableChange {}
+
+  /** EXECUTE EXPIRE_SNAPSHOTS. */
+  record ExpireSnapshots(Expiry expiry) implements TableChange {}
+
+  /** The snapshots that EXPIRE_SNAPSHOTS removes. Times are the texts of the statement. */
+  sealed interface Expiry {
+    /** The snapshots that the table's properties do not keep. */
+    record ByProperties() implements Expiry {}
+
+    record RetainLast(int count) implements Expiry {}
+
+    record OlderThan(String time) implements Expiry {}
+
+    record Between(String from, String to) implements Expiry {}
+
+    record ByIds(List<Long> ids) implements Expiry {
+      public ByIds {
+        ids = List.copyOf(ids);
+      }
+    }
+  }
+
+  /** EXECUTE DELETE ORPHAN-FILES [OLDER THAN ('time')]. */
+  record DeleteOrphanFiles(Optional<String> olderThan) implements TableChange {}
+
+  /** EXECUTE REWRITE_MANIFESTS. */
+  record RewriteManifests() implements TableChange {}
 
   /**
    * The new owner of an object.

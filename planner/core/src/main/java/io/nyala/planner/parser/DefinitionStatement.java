@@ -1,6 +1,7 @@
 package io.nyala.planner.parser;
 
 import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,17 @@ public sealed interface DefinitionStatement extends Statement {
   }
 
   /**
+   * STORED BY ICEBERG.
+   *
+   * @param partitioning the entries of PARTITIONED BY SPEC
+   */
+  record IcebergClause(List<PartitionTransform> partitioning) {
+    public IcebergClause {
+      partitioning = List.copyOf(partitioning);
+    }
+  }
+
+  /**
    * CREATE [TEMPORARY] [EXTERNAL] TABLE. It is also the first part of CREATE TABLE AS.
    *
    * @param temporary whether the table exists only until the session ends
@@ -92,13 +104,48 @@ public sealed interface DefinitionStatement extends Statement {
       Optional<String> location,
       Map<String, String> properties,
       List<TableConstraint> constraints,
-      TableKeyword keyword)
+      TableKeyword keyword,
+      Optional<IcebergClause> iceberg)
       implements DefinitionStatement {
     public CreateTable {
       constraints = List.copyOf(constraints);
       columns = List.copyOf(columns);
       partitionColumns = List.copyOf(partitionColumns);
       properties = Map.copyOf(properties);
+    }
+
+    /** Describes a table that is no Iceberg table. */
+    public CreateTable(
+        QualifiedName name,
+        boolean temporary,
+        boolean external,
+        boolean ifNotExists,
+        List<ColumnDefinition> columns,
+        List<ColumnDefinition> partitionColumns,
+        Optional<BucketDefinition> buckets,
+        Optional<AlterStatement.SetSkew> skew,
+        StorageClause storage,
+        Optional<String> comment,
+        Optional<String> location,
+        Map<String, String> properties,
+        List<TableConstraint> constraints,
+        TableKeyword keyword) {
+      this(
+          name,
+          temporary,
+          external,
+          ifNotExists,
+          columns,
+          partitionColumns,
+          buckets,
+          skew,
+          storage,
+          comment,
+          location,
+          properties,
+          constraints,
+          keyword,
+          Optional.empty());
     }
   }
 
@@ -153,7 +200,8 @@ public sealed interface DefinitionStatement extends Statement {
       Optional<String> fileFormat,
       Optional<String> location,
       Map<String, String> properties,
-      TableKeyword keyword)
+      TableKeyword keyword,
+      boolean isStoredByIceberg)
       implements DefinitionStatement {
     public CreateTableLike {
       properties = Map.copyOf(properties);

@@ -11,7 +11,6 @@ import static io.nyala.spi.security.AccessAction.SELECT;
 import static io.nyala.spi.security.AccessAction.UPDATE;
 import static io.nyala.spi.security.AccessAction.WRITE;
 
-import io.nyala.planner.parser.AlterStatement;
 import io.nyala.planner.parser.AlterStatement.AddColumns;
 import io.nyala.planner.parser.AlterStatement.AddConstraint;
 import io.nyala.planner.parser.AlterStatement.AlterTable;
@@ -49,13 +48,13 @@ import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.ConstraintStatements;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
+import io.nyala.server.ddl.task.IcebergChanges;
 import io.nyala.server.ddl.task.TableChanges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementTable;
 import io.nyala.server.statement.StatementTable.Section;
 import io.nyala.spi.catalog.TableSnapshot;
-import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.SecurableObject.ColumnObject;
@@ -64,6 +63,7 @@ import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.StorageEdits;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -87,13 +87,19 @@ public final class AlterStatements {
   private final PartitionSpecs partitionSpecs;
   private final TruncateStatement truncateStatement;
   private final CompactionRequests compactions;
+  private final IcebergColumnChanges icebergColumns;
+  private final IcebergStatements icebergStatements;
 
   public AlterStatements(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
     this.editor = storage.tableEditor();
     this.changes = new TableChanges(storage);
+    IcebergChanges iceberg = new IcebergChanges(storage);
+    this.icebergColumns = new IcebergColumnChanges(iceberg);
+    this.icebergStatements = new IcebergStatements(storage, InstantSource.system());
     this.rename = new TableRename(storage, changes);
     this.properties =
-        new PropertyChanges(editor, changes, new TransactionalConversion(storage, changes));
+        new PropertyChanges(
+            editor, changes, iceberg, new TransactionalConversion(storage, changes));
     this.constraints = new ConstraintStatements(storage.constraints(), changes);
     this.columns = new ColumnChanges(editor, changes, partitionSpecs, constraints);
     this.partitionColumns = new PartitionColumnChange(storage, changes);
@@ -114,19 +120,18 @@ public final class AlterStatements {
         .handle(
             (context, altered, statement) -> {
               requireKind(altered, statement.view());
-              if (!changesOnlyAccess(statement.change())) {
-                altered.requireNotIceberg("This form of ALTER TABLE");
-              }
               return table.alter(context, altered, statement);
             });
     addTableChanges(tables);
     addColumnChanges(tables, expressions);
     addFormatChanges(tables);
     addLayoutChanges(tables);
+    icebergStatements.addTo(tables);
     addPartitionChanges(table.section(PARTITIONS));
     table
         .section(ROWS)
         .on(TruncateTable.class, "TRUNCATE TABLE [FORCE]", "truncate table u force")
+        .handlerRequires(SELECT, ColumnObject.class) // for a partition of an Iceberg table
         .supportsImpersonation()
         .onTable(UPDATE, TruncateTable::table)
         .requiresUnrestricted()
@@ -140,6 +145,7 @@ public final class AlterStatements {
         .needsOnlyAlter()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(CREATE, TableObject.class)
+        .onIceberg(rename::compileForIceberg)
         .handle(rename::compile);
     tables
         .change(
@@ -151,6 +157,7 @@ public final class AlterStatements {
         .needsOnlyAlter()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(READ, UrlObject.class)
+        .onIceberg(properties::setOnIceberg)
         .handle(properties::set);
     tables
         .change(
@@ -161,6 +168,7 @@ public final class AlterStatements {
         .allowedOnMaterializedViews()
         .needsOnlyAlter()
         .handlerRequires(SELECT, ColumnObject.class)
+        .onIceberg(properties::unsetOnIceberg)
         .handle(properties::unset);
     tables
         .change(
@@ -180,6 +188,7 @@ public final class AlterStatements {
         .allowedOnMaterializedViews()
         .needsOnlyAlter()
         .handlerRequires(ALL, TableObject.class)
+        .onIceberg((context, table, set) -> setOwner(context, table, List.of(), set))
         .handle(this::setOwner);
     tables
         .change(Touch.class, "ALTER TABLE … TOUCH", "alter table u touch")
@@ -206,6 +215,7 @@ public final class AlterStatements {
     tables
         .change(AddColumns.class, "ALTER TABLE … ADD COLUMNS", "alter table u add columns (c int)")
         .supportsImpersonation()
+        .onIceberg(icebergColumns::add)
         .handle(columns::add);
     tables
         .change(
@@ -213,6 +223,7 @@ public final class AlterStatements {
             "ALTER TABLE … REPLACE COLUMNS",
             "alter table u replace columns (a int, b string)")
         .supportsImpersonation()
+        .onIceberg(icebergColumns::replace)
         .handle(columns::replace);
     tables
         .change(
@@ -221,6 +232,7 @@ public final class AlterStatements {
             "alter table u change column a a bigint")
         .supportsImpersonation()
         .handlerRequires(SELECT, TableObject.class)
+        .onIceberg(icebergColumns::change)
         .handle(columns::change);
     tables
         .change(
@@ -374,17 +386,6 @@ public final class AlterStatements {
             "alter table t partition column (p int)")
         .supportsImpersonation()
         .handle(partitionColumns::compile);
-  }
-
-  /**
-   * Returns whether a change concerns only owner and tags, which Iceberg's metadata does not have.
-   */
-  private static boolean changesOnlyAccess(AlterStatement.TableChange change) {
-    return change instanceof SetOwner
-        || (change instanceof SetProperties set
-            && set.properties().keySet().stream().allMatch(TableTags::isKey))
-        || (change instanceof UnsetProperties unset
-            && unset.keys().stream().allMatch(TableTags::isKey));
   }
 
   private static void requireKind(TableSnapshot table, boolean view) {

@@ -282,7 +282,7 @@ final class ColumnChanges {
     return moved;
   }
 
-  private static Column toColumn(ColumnDefinition definition) {
+  static Column toColumn(ColumnDefinition definition) {
     return new Column(definition.name().name(), definition.type(), definition.comment().orElse(""));
   }
 
@@ -379,11 +379,11 @@ final class ColumnChanges {
     return StorageFormats.kindOfFiles(table.storage()) == StorageFormat.Kind.ORC;
   }
 
-  private static NyalaException duplicateColumnError(String name) {
+  static NyalaException duplicateColumnError(String name) {
     return HiveErrors.ddlTask(ErrorCode.DUPLICATE_COLUMN, "Duplicate column name: " + name);
   }
 
-  private static NyalaException unknownColumnError(String name) {
+  static NyalaException unknownColumnError(String name) {
     return HiveErrors.ddlTask(
         ErrorCode.INVALID_COLUMN_REFERENCE, "Invalid column reference " + name);
   }

@@ -5,6 +5,7 @@ import io.nyala.planner.parser.AlterStatement.UnsetProperties;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.table.AvroSchemaColumns;
 import io.nyala.server.ddl.table.TransactionalChoice;
+import io.nyala.server.ddl.task.IcebergChanges;
 import io.nyala.server.ddl.task.TableChanges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
@@ -16,6 +17,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.type.DataType;
+import io.nyala.storage.iceberg.IcebergProperties;
 import io.nyala.storage.metastore.edit.TableEditor;
 import io.nyala.storage.metastore.model.ReadAffectingParameters;
 import io.nyala.storage.metastore.statistics.StatisticsParameters;
@@ -30,9 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class PropertyChanges {
   private final TableEditor editor;
   private final TableChanges changes;
+  private final IcebergChanges iceberg;
   private final TransactionalConversion conversion;
 
-  PropertyChanges(TableEditor editor, TableChanges changes, TransactionalConversion conversion) {
+  PropertyChanges(
+      TableEditor editor,
+      TableChanges changes,
+      IcebergChanges iceberg,
+      TransactionalConversion conversion) {
+    this.iceberg = iceberg;
     this.conversion = conversion;
     this.editor = editor;
     this.changes = changes;
@@ -116,6 +124,35 @@ final class PropertyChanges {
     requireColumnAccess(context, table, unset.keys());
     TableProperties.requireChangeable(table, unset.keys(), Map.of());
     requireNoFileMove(context, table, unset.keys(), Map.of());
+    Map<String, @Nullable String> removed = removals(table, unset);
+    return changes.changeMetadata(
+        context, table, () -> editor.alterParameters(table.name(), context.user(), removed));
+  }
+
+  CompiledStatement setOnIceberg(StatementContext context, TableSnapshot table, SetProperties set) {
+    requireColumnAccess(context, table, set.properties().keySet());
+    IcebergProperties.requireValid(table.name(), set.properties());
+    TableProperties.requireChangeable(table, set.properties().keySet(), set.properties());
+    return changeOnIceberg(context, table, set.properties());
+  }
+
+  CompiledStatement unsetOnIceberg(
+      StatementContext context, TableSnapshot table, UnsetProperties unset) {
+    requireColumnAccess(context, table, unset.keys());
+    IcebergProperties.requireSettable(table.name(), unset.keys());
+    return changeOnIceberg(context, table, removals(table, unset));
+  }
+
+  private CompiledStatement changeOnIceberg(
+      StatementContext context,
+      TableSnapshot table,
+      Map<String, ? extends @Nullable String> changed) {
+    return iceberg.compile(context, table, edit -> edit.definition().changeProperties(changed));
+  }
+
+  /** Returns the keys of the statement, each with the value null. */
+  private static Map<String, @Nullable String> removals(
+      TableSnapshot table, UnsetProperties unset) {
     Map<String, @Nullable String> removed = new HashMap<>();
     for (String key : unset.keys()) {
       if (!unset.ifExists() && !table.parameters().containsKey(key)) {
@@ -130,7 +167,6 @@ final class PropertyChanges {
       }
       removed.put(key, null);
     }
-    return changes.changeMetadata(
-        context, table, () -> editor.alterParameters(table.name(), context.user(), removed));
+    return removed;
   }
 }

@@ -3,10 +3,12 @@ package io.nyala.server.ddl.alter;
 import io.nyala.planner.parser.AlterStatement.Rename;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.server.ddl.table.TagPreservation;
+import io.nyala.server.ddl.task.IcebergChanges;
 import io.nyala.server.ddl.task.TableChanges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.TemporaryTables;
+import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
@@ -20,18 +22,21 @@ import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.TableEditor;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** RENAME TO of ALTER TABLE and ALTER VIEW. */
 final class TableRename {
   private final TableEditor editor;
   private final TableChanges changes;
+  private final IcebergChanges iceberg;
   private final DirectoryMoves directoryMoves;
   private final ImpersonatedRename impersonatedRename;
 
   TableRename(CoordinatorStorage storage, TableChanges changes) {
     this.editor = storage.tableEditor();
     this.changes = changes;
+    this.iceberg = new IcebergChanges(storage);
     this.directoryMoves = storage.moves();
     this.impersonatedRename = new ImpersonatedRename(storage);
   }
@@ -52,11 +57,7 @@ final class TableRename {
       impersonatedRename.requireRenameable(table, target);
     }
     context.requireColumns(AccessAction.SELECT, table);
-    context.require(AccessAction.CREATE, target);
-    context.require(AccessAction.ALTER, target);
-    if (!context.snapshot().databaseExists(target.database())) {
-      throw StatementContext.databaseNotFound(target.database());
-    }
+    requireTarget(context, target);
     Map<String, Set<String>> tags =
         TagPreservation.missingTags(context, table, target, new TableTags(table.parameters()));
     if (table.isView() && !tags.isEmpty()) {
@@ -81,6 +82,40 @@ final class TableRename {
           } else {
             editor.rename(table.name(), target, context.user());
           }
+        },
+        target);
+  }
+
+  private static void requireTarget(StatementContext context, TableName target) {
+    context.require(AccessAction.CREATE, target);
+    context.require(AccessAction.ALTER, target);
+    if (!context.snapshot().databaseExists(target.database())) {
+      throw StatementContext.databaseNotFound(target.database());
+    }
+  }
+
+  /**
+   * Compiles the rename of an Iceberg table. Its directory must not move, because its metadata has
+   * absolute paths. Rights and tags also cover former columns, which old snapshots still have.
+   */
+  CompiledStatement compileForIceberg(
+      StatementContext context, TableSnapshot table, Rename rename) {
+    TableName target = context.asWritten(rename.target());
+    TableSnapshot allVersions = iceberg.requireAllVersions(context, table);
+    requireTarget(context, target);
+    if (table.kind() == TableKind.MANAGED_TABLE) {
+      table.requireNotIceberg(
+          "Renaming a managed table, whose directory the metastore would move,");
+    }
+    Map<String, Set<String>> tags =
+        TagPreservation.missingTags(
+            context, allVersions, target, new TableTags(table.parameters()));
+    return changes.withExclusiveLock(
+        context,
+        table,
+        () -> {
+          editor.addTags(table.name(), context.user(), tags);
+          editor.renameInPlace(table.name(), target, context.user(), Optional.empty());
         },
         target);
   }

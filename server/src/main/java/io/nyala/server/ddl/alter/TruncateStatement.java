@@ -3,6 +3,7 @@ package io.nyala.server.ddl.alter;
 import io.nyala.planner.parser.DefinitionStatement.TruncateTable;
 import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.task.CatalogTask;
+import io.nyala.server.ddl.task.IcebergChanges;
 import io.nyala.server.statement.CompiledStatement;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.PartitionSnapshot;
@@ -10,6 +11,8 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.Transactions;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.CoordinatorStorage;
 import io.nyala.storage.commit.AcidWriter;
@@ -22,6 +25,7 @@ import io.nyala.storage.snapshot.Catalog;
 import io.nyala.storage.snapshot.QuerySnapshot;
 import io.nyala.storage.snapshot.TemporaryNames;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -34,22 +38,26 @@ final class TruncateStatement {
   private final WriteTransactions writer;
   private final AcidWriter acidWriter;
   private final PartitionSpecs partitionSpecs;
+  private final IcebergChanges iceberg;
 
   TruncateStatement(CoordinatorStorage storage, PartitionSpecs partitionSpecs) {
     this.catalog = storage.catalog();
     this.writer = storage.writer();
     this.acidWriter = storage.acidWriter();
     this.partitionSpecs = partitionSpecs;
+    this.iceberg = new IcebergChanges(storage);
   }
 
   CompiledStatement compile(
       StatementContext context, TableSnapshot table, TruncateTable statement) {
-    table.requireNotIceberg("TRUNCATE TABLE");
     boolean owned = CatalogEditor.ownsData(table) || statement.force();
     if (table.isView() || table.isMaterializedView() || !owned) {
       throw HiveErrors.semantic(
           ErrorCode.TRUNCATE_NOT_MANAGED,
           "Cannot truncate non-managed table " + table.name().table() + ".");
+    }
+    if (table.isIceberg()) {
+      return compileForIceberg(context, table, statement);
     }
     context.snapshot().requireWritable(table);
     if (!statement.partition().isEmpty() && !table.isPartitioned()) {
@@ -83,6 +91,19 @@ final class TruncateStatement {
             catalog.invalidate(table);
           }
         });
+  }
+
+  /**
+   * Compiles a commit that removes files. Naming a partition requires SELECT on all columns,
+   * because the outcome depends on the bounds of the files.
+   */
+  private CompiledStatement compileForIceberg(
+      StatementContext context, TableSnapshot table, TruncateTable statement) {
+    if (!statement.partition().isEmpty()) {
+      context.requireColumns(AccessAction.SELECT, table);
+    }
+    Map<String, Literal> partition = partitionSpecs.valuesOfColumns(table, statement.partition());
+    return iceberg.compile(context, table, edit -> edit.snapshots().truncate(partition));
   }
 
   private StagedWrite begin(

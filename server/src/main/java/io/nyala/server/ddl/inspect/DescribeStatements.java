@@ -49,6 +49,7 @@ final class DescribeStatements {
   private final String managedWarehouse;
   private final ConstraintStore constraints;
   private final StatisticsStore statistics;
+  private final IcebergInspection iceberg;
 
   /**
    * @param managedWarehouse parent directory of the databases' managed tables; empty if unknown
@@ -58,7 +59,9 @@ final class DescribeStatements {
       PartitionSpecs partitionSpecs,
       ConstraintStore constraints,
       StatisticsStore statistics,
+      IcebergInspection iceberg,
       String managedWarehouse) {
+    this.iceberg = iceberg;
     this.constraints = constraints;
     this.statistics = statistics;
     this.metastore = metastore;
@@ -90,6 +93,9 @@ final class DescribeStatements {
           }
           if (!keys.isEmpty()) {
             details.addPartitionInformation(keys);
+          }
+          if (table.isIceberg()) {
+            iceberg.describeTransforms(context, table, details);
           }
           if (statement.detail() == Detail.EXTENDED) {
             details.addBlankRow();

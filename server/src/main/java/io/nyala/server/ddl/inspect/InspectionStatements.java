@@ -40,6 +40,7 @@ import io.nyala.storage.snapshot.Catalog;
 /** The entries of SHOW and DESCRIBE. These statements list only what the user may see. */
 public final class InspectionStatements {
   private final ShowStatements show;
+  private final IcebergInspection iceberg;
   private final DescribeStatements describe;
   private final ShowTableExtended tableStatus;
   private final ClusterActivityStatements clusterActivity;
@@ -50,6 +51,7 @@ public final class InspectionStatements {
   public InspectionStatements(
       CoordinatorStorage storage, FunctionStatements functions, PartitionSpecs partitionSpecs) {
     Catalog catalog = storage.catalog();
+    this.iceberg = new IcebergInspection(storage);
     this.show = new ShowStatements(catalog.metastore(), partitionSpecs, storage.constraints());
     this.describe =
         new DescribeStatements(
@@ -57,6 +59,7 @@ public final class InspectionStatements {
             partitionSpecs,
             storage.constraints(),
             catalog.statistics(),
+            iceberg,
             storage.hdfs().configuration().get("hive.metastore.warehouse.dir", ""));
     this.tableStatus = new ShowTableExtended(storage, partitionSpecs);
     this.clusterActivity = new ClusterActivityStatements(storage.locks()::list);
@@ -125,13 +128,21 @@ public final class InspectionStatements {
         .supportsImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .onTable(SELECT, ShowPartitions::table)
-        .handle(show::showPartitions);
+        .handle(
+            (context, table, statement) ->
+                table.isIceberg()
+                    ? iceberg.showPartitions(context, table, statement)
+                    : show.showPartitions(context, table, statement));
     section
         .on(ShowCreateTable.class, "SHOW CREATE TABLE", "show create table t")
         .supportsImpersonation()
         .onTable(SELECT, ShowCreateTable::table)
         .requiresSelectOnAllColumns()
-        .handle(show::showCreateTable);
+        .handle(
+            (context, table, statement) ->
+                table.isIceberg()
+                    ? iceberg.showCreateTable(context, table, statement)
+                    : show.showCreateTable(context, table, statement));
     section
         .on(ShowCreateDatabase.class, "SHOW CREATE DATABASE", "show create database default")
         .supportsImpersonation()

@@ -17,7 +17,9 @@ import io.nyala.storage.partition.PartitionValues;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -254,6 +256,29 @@ public final class PartitionSpecs {
       throw HiveErrors.semantic(
           ErrorCode.NOT_PARTITIONED, "Table " + table.name() + " is not a partitioned table");
     }
+  }
+
+  /**
+   * Returns the values of a specification by column, for an Iceberg table. The partition keys of
+   * such a table are ordinary columns.
+   *
+   * @throws NyalaException if a key is unknown or repeated, or has no constant of the column's type
+   */
+  public Map<String, Literal> valuesOfColumns(TableSnapshot table, List<PartitionKey> keys) {
+    Map<String, Literal> values = new HashMap<>();
+    for (PartitionKey key : keys) {
+      Column column =
+          table.columns().stream()
+              .filter(candidate -> candidate.name().equals(key.column().name()))
+              .findFirst()
+              .orElseThrow(() -> nonPartitionColumnError(table, keys));
+      if (key.value().isEmpty()
+          || values.put(column.name(), toLiteral(column, key.value().get())) != null) {
+        throw HiveErrors.invalidPartitionSpec(
+            table.name() + ": give exactly one value for " + column.name());
+      }
+    }
+    return values;
   }
 
   private static Literal toLiteral(Column column, SqlExpression expression) {

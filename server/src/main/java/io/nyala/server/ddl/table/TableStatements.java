@@ -29,6 +29,7 @@ import io.nyala.server.statement.StatementTable;
 import io.nyala.server.statement.StatementTable.Section;
 import io.nyala.server.statement.TemporaryTables;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
@@ -42,6 +43,7 @@ import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.spi.type.DataType;
 import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.IcebergDefinition;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.client.TemporaryMetastore;
 import io.nyala.storage.metastore.edit.CatalogEditor;
@@ -73,10 +75,12 @@ public final class TableStatements {
   private final TemporaryMetastore temporaryMetastore;
   private final SiteDefaults defaults;
   private final TransactionalChoice transactionalChoice;
+  private final IcebergCreation icebergCreation;
 
   public TableStatements(CoordinatorStorage storage, SiteDefaults defaults) {
     this.defaults = defaults;
     this.transactionalChoice = new TransactionalChoice(defaults);
+    this.icebergCreation = new IcebergCreation(storage);
     this.storage = storage;
     this.editor = storage.editor();
     this.constraints = storage.constraints();
@@ -94,6 +98,9 @@ public final class TableStatements {
     section
         .on(CreateTable.class, "CREATE [EXTERNAL] TABLE", "create table n (a int)")
         .form("CREATE TABLE … LOCATION", "create external table n (a int) location '/data/n'")
+        .form(
+            "CREATE TABLE … STORED BY ICEBERG",
+            "create table n (a int) partitioned by spec (bucket(8, a)) stored by iceberg")
         .form("CREATE TEMPORARY TABLE", "create temporary table n (a int)")
         .form("CREATE TRANSACTIONAL TABLE", "create transactional table n (a int)")
         .form("CREATE MANAGED TABLE", "create managed table n (a int) stored as orc")
@@ -140,6 +147,14 @@ public final class TableStatements {
   }
 
   private CompiledStatement create(StatementContext context, CreateTable statement) {
+    if (statement.iceberg().isPresent()) {
+      List<PartitionTransform> partitioning = statement.iceberg().get().partitioning();
+      return newIcebergTable(context, statement, List.of(), List.of())
+          .map(
+              table ->
+                  icebergCreation.compile(context, table, partitioning, statement.ifNotExists()))
+          .orElseGet(() -> CatalogTask.action(() -> {}));
+    }
     Optional<NewTable> table = newTable(context, statement, List.of(), List.of());
     if (table.isEmpty()) {
       return CatalogTask.action(() -> {});
@@ -276,6 +291,9 @@ public final class TableStatements {
       return CatalogTask.action(() -> {});
     }
     TableName name = free.get();
+    if (statement.isStoredByIceberg() || (source.isIceberg() && statement.fileFormat().isEmpty())) {
+      return icebergCreation.compileLike(context, statement, source, name, location);
+    }
     Map<String, String> parameters =
         new HashMap<>(AvroSchemaColumns.authorizeSchemaUrl(context, statement.properties()));
     HiveProperty.requireSupported(name, parameters);
@@ -351,9 +369,52 @@ public final class TableStatements {
       CreateTable statement,
       List<Column> queryColumns,
       List<Column> queryPartitionColumns) {
+    if (statement.iceberg().isPresent()) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "This statement cannot create an Iceberg table; use CREATE TABLE and then INSERT");
+    }
     return defineTable(context, statement, queryColumns, queryPartitionColumns)
         .map(table -> withTransactionalKind(context, table, statement.keyword(), Transactions.NONE))
         .map(table -> checkLocationAndInheritTags(context, table));
+  }
+
+  /**
+   * Works as {@link #newTable} for a statement with STORED BY ICEBERG. The result has its final
+   * location. Pass it with the statement's partitioning to {@link
+   * io.nyala.storage.iceberg.IcebergCatalog#beginCreation}.
+   */
+  public Optional<NewTable> newIcebergTable(
+      StatementContext context,
+      CreateTable statement,
+      List<Column> queryColumns,
+      List<Column> queryPartitionColumns) {
+    IcebergCreation.requireSupportedClauses(statement);
+    context.require(CREATE, context.asWritten(statement.name()));
+    Optional<String> location = statement.location().map(context::requireLocation);
+    List<Column> columns = queryColumns.isEmpty() ? columns(statement.columns()) : queryColumns;
+    List<Column> partitionColumns =
+        queryColumns.isEmpty() ? columns(statement.partitionColumns()) : queryPartitionColumns;
+    requireDistinct(columns, partitionColumns);
+    return newName(context, statement.name(), false, statement.ifNotExists())
+        .map(
+            name -> {
+              Map<String, String> properties =
+                  IcebergCreation.properties(
+                      name, statement.properties(), statement.storage().fileFormat());
+              statement.comment().ifPresent(comment -> properties.put("comment", comment));
+              return new NewTable(
+                  name,
+                  statement.external(),
+                  context.user(),
+                  Optional.of(icebergCreation.chooseLocation(context, name, location)),
+                  IcebergDefinition.FORMAT,
+                  columns,
+                  partitionColumns,
+                  Optional.empty(),
+                  Optional.empty(),
+                  properties);
+            });
   }
 
   /**
@@ -445,6 +506,9 @@ public final class TableStatements {
     List<Column> all = new ArrayList<>(table.columns());
     all.addAll(table.partitionColumns());
     Optional<String> place = existingFilesLocation(context, table.location(), table.name());
+    if (table.location().isEmpty() && place.isPresent()) {
+      IcebergCreation.requireNoIcebergTableAt(context, table.name(), place.get());
+    }
     return table.withParameters(
         withInheritedTags(context, place, table.name(), all, table.parameters()));
   }

@@ -147,6 +147,11 @@ public final class TableChanges {
     return lockedStatement(context, table, TableLock.EXCLUSIVE, change, others);
   }
 
+  private static boolean hasLockingIcebergWriters(TableSnapshot table) {
+    return table.isIceberg()
+        && !"false".equalsIgnoreCase(table.parameters().get("engine.hive.lock-enabled"));
+  }
+
   private CompiledStatement lockedStatement(
       StatementContext context,
       TableSnapshot table,
@@ -159,7 +164,7 @@ public final class TableChanges {
     return CatalogTask.cancellable(
         cancellation -> {
           long lock =
-              transactional
+              transactional || hasLockingIcebergWriters(table)
                   ? locks.acquireAlways(
                       wanted, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS)
                   : locks.acquire(

@@ -164,8 +164,9 @@ public record HiveProperty(
           kept("no_auto_compaction", WITH_TRANSACTIONS),
           kept("compactor.*", WITH_TRANSACTIONS),
           kept("compactorthreshold.*", WITH_TRANSACTIONS),
-          refused("storage_handler", "", "Tables with a storage handler are not supported."),
-          refused("table_type", "", "Nyala reads Iceberg tables and does not create them."),
+          refused(
+              "storage_handler", "", "Use STORED BY ICEBERG. Other handlers are not supported."),
+          refused("table_type", "", "Use STORED BY ICEBERG or CONVERT TO ICEBERG."),
           icebergPlace("metadata_location"),
           kept(
               "PARTITION_LEVEL_PRIVILEGE", "For Hive's own authorization, which policies replace."),

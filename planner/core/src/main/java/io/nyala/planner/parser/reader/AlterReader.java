@@ -122,7 +122,7 @@ final class AlterReader {
               Optional.of(tree.identifier(node.child(0))), tree.properties(node.child(1)));
       case HiveParser.TOK_ALTERTABLE_UPDATECOLUMNS ->
           new AlterStatement.UpdateColumns(isCascade(node));
-      default -> throw tree.notSupported(node, "this form of ALTER TABLE");
+      default -> new IcebergClauseReader(tree).readChange(node);
     };
   }
 

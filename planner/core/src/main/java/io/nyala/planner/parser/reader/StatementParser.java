@@ -4,6 +4,7 @@ import io.nyala.planner.grammar.hive.GrammarException;
 import io.nyala.planner.grammar.hive.GrammarLimits;
 import io.nyala.planner.grammar.hive.HiveGrammar;
 import io.nyala.planner.grammar.hive.ParseSettings;
+import io.nyala.planner.parser.AlterStatement;
 import io.nyala.planner.parser.AlterStatement.AlterViewAs;
 import io.nyala.planner.parser.DeepStackExecutor;
 import io.nyala.planner.parser.DefinitionStatement;
@@ -65,6 +66,13 @@ public final class StatementParser {
       Pattern.compile(
           "\\s*(add|list|delete)\\s+(jars?|files?|archives?)(?:\\s+(.*))?",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+  /** Matches a form of ALTER TABLE for Iceberg tables that the grammar of Hive 4.0 lacks. */
+  private static final Pattern REWRITE_MANIFESTS =
+      Pattern.compile(
+          "\\s*+alter\\s++table\\s++(?:`?(\\w++)`?\\s*+\\.\\s*+)?`?(\\w++)`?"
+              + "\\s++execute\\s++rewrite_manifests\\s*+",
+          Pattern.CASE_INSENSITIVE);
 
   private static final Pattern DFS_COMMAND =
       Pattern.compile("\\s*dfs\\s.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
@@ -188,16 +196,28 @@ public final class StatementParser {
       return Optional.of(
           new InspectionStatement.ShowCatalogs(Optional.ofNullable(catalogs.group(2))));
     }
+    return parseOwnTableStatement(text);
+  }
+
+  private static Optional<Statement> parseOwnTableStatement(String text) {
     Matcher refresh = REFRESH.matcher(text);
     if (refresh.matches()) {
-      Optional<String> database =
-          Optional.ofNullable(refresh.group(1)).map(name -> name.toLowerCase(Locale.ROOT));
+      return Optional.of(new DefinitionStatement.RefreshTable(matchedTable(refresh)));
+    }
+    Matcher rewrite = REWRITE_MANIFESTS.matcher(text);
+    if (rewrite.matches()) {
       return Optional.of(
-          new DefinitionStatement.RefreshTable(
-              new QualifiedName(
-                  Location.NONE, database, refresh.group(2).toLowerCase(Locale.ROOT))));
+          new AlterStatement.AlterTable(
+              matchedTable(rewrite), false, List.of(), new AlterStatement.RewriteManifests()));
     }
     return Optional.empty();
+  }
+
+  /** Returns the table whose optional database is group 1 and whose name is group 2. */
+  private static QualifiedName matchedTable(Matcher match) {
+    Optional<String> database =
+        Optional.ofNullable(match.group(1)).map(name -> name.toLowerCase(Locale.ROOT));
+    return new QualifiedName(Location.NONE, database, match.group(2).toLowerCase(Locale.ROOT));
   }
 
   private static Statement parseResourceCommand(String verb, String kind, String rest) {

@@ -9,12 +9,14 @@ import io.nyala.planner.parser.DefinitionStatement;
 import io.nyala.planner.parser.DefinitionStatement.BucketDefinition;
 import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
 import io.nyala.planner.parser.DefinitionStatement.CreateTable;
+import io.nyala.planner.parser.DefinitionStatement.IcebergClause;
 import io.nyala.planner.parser.DefinitionStatement.SortColumn;
 import io.nyala.planner.parser.DefinitionStatement.StorageClause;
 import io.nyala.planner.parser.DefinitionStatement.TableConstraint;
 import io.nyala.planner.parser.DefinitionStatement.TableKeyword;
 import io.nyala.planner.parser.Identifier;
 import io.nyala.planner.parser.QualifiedName;
+import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import java.util.ArrayList;
@@ -30,10 +32,15 @@ import org.jspecify.annotations.Nullable;
  * collects the clauses in its fields.
  */
 final class TableDefinitionReader {
+  private static final String ICEBERG_HANDLER =
+      "org.apache.iceberg.mr.hive.HiveIcebergStorageHandler";
+
   private final TreeReader tree;
   private final TypeReader types;
   private final QueryReader queries;
 
+  private boolean isIceberg;
+  private List<PartitionTransform> transforms = List.of();
   private boolean temporary;
   private boolean external;
   private boolean ifNotExists;
@@ -80,7 +87,11 @@ final class TableDefinitionReader {
             location,
             properties,
             constraints,
-            keyword);
+            keyword,
+            isIceberg ? Optional.of(new IcebergClause(transforms)) : Optional.empty());
+    if (!isIceberg && !transforms.isEmpty()) {
+      throw tree.notSupported(node, "PARTITIONED BY SPEC without STORED BY ICEBERG");
+    }
     if (source != null) {
       return createTableLike(node, table, source);
     }
@@ -99,6 +110,9 @@ final class TableDefinitionReader {
   /** Reads ROW FORMAT and STORED AS clauses outside of CREATE TABLE. */
   StorageClause storage(List<ASTNode> clauses) {
     clauses.forEach(this::readClause);
+    if (isIceberg) {
+      throw tree.notSupported(clauses.get(0), "STORED BY outside of CREATE TABLE");
+    }
     return new StorageClause(fileFormat, inputFormat, outputFormat, serde, serdeProperties);
   }
 
@@ -115,7 +129,8 @@ final class TableDefinitionReader {
         fileFormat,
         location,
         properties,
-        keyword);
+        keyword,
+        isIceberg);
   }
 
   private void readClause(ASTNode node) {
@@ -152,12 +167,27 @@ final class TableDefinitionReader {
       case HiveParser.KW_TEMPORARY -> temporary = true;
       case HiveParser.KW_TRANSACTIONAL -> keyword = TableKeyword.TRANSACTIONAL;
       case HiveParser.KW_MANAGED -> keyword = TableKeyword.MANAGED;
-      case HiveParser.TOK_STORAGEHANDLER ->
-          throw tree.notSupported(node, "STORED BY (storage handlers)");
+      case HiveParser.TOK_STORAGEHANDLER -> readStorageHandler(node);
       case HiveParser.TOK_TABLESKEWED -> skew = Optional.of(skew(node));
       case HiveParser.TOK_TABLEPARTCOLSBYSPEC ->
-          throw tree.notSupported(node, "PARTITIONED BY SPEC");
+          transforms = new IcebergClauseReader(tree).readTransforms(node);
       default -> throw tree.unsupportedNode(node);
+    }
+  }
+
+  /** Reads TOK_STORAGEHANDLER (handler[, serde properties][, STORED AS]). */
+  private void readStorageHandler(ASTNode node) {
+    String handler = tree.stringOrName(node.child(0));
+    if (!handler.equalsIgnoreCase("iceberg") && !handler.equals(ICEBERG_HANDLER)) {
+      throw tree.notSupported(node, "STORED BY with another storage handler than ICEBERG");
+    }
+    isIceberg = true;
+    for (ASTNode clause : children(node).subList(1, node.getChildCount())) {
+      if (clause.getType() == HiveParser.TOK_TABLEPROPERTIES) {
+        serdeProperties.putAll(tree.properties(clause));
+      } else {
+        readClause(clause);
+      }
     }
   }
 

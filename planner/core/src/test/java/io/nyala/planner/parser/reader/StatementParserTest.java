@@ -449,7 +449,7 @@ class StatementParserTest {
         "from t select a select b",
         "from t insert into x select a select b",
         "insert overwrite local directory '/x' select 1",
-        "create table t (a int) stored by 'iceberg'",
+        "create table t (a int) stored by 'org.example.Handler'",
         "create table t (a int) row format delimited fields terminated by ',' lines terminated by"
             + " ';'",
         "create table t partitioned by spec (bucket(3, a)) as select 1 a",

@@ -1,0 +1,190 @@
+package io.nyala.planner.parser.reader;
+
+import static io.nyala.planner.parser.reader.TreeReader.children;
+
+import io.nyala.planner.grammar.hive.ASTNode;
+import io.nyala.planner.grammar.hive.HiveParser;
+import io.nyala.planner.parser.AlterStatement;
+import io.nyala.planner.parser.AlterStatement.CreateReference;
+import io.nyala.planner.parser.AlterStatement.ExpireSnapshots;
+import io.nyala.planner.parser.AlterStatement.SnapshotChoice;
+import io.nyala.planner.parser.AlterStatement.TableChange;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.PartitionTransform.Kind;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+
+/** Reads PARTITIONED BY SPEC and the forms of ALTER TABLE that exist only for Iceberg tables. */
+final class IcebergClauseReader {
+  private final TreeReader tree;
+
+  IcebergClauseReader(TreeReader tree) {
+    this.tree = tree;
+  }
+
+  /** Reads the children of TOK_TABLEPARTCOLSBYSPEC or TOK_ALTERTABLE_SETPARTSPEC. */
+  List<PartitionTransform> readTransforms(ASTNode list) {
+    return children(list).stream().map(entry -> readTransform(entry.child(0))).toList();
+  }
+
+  private PartitionTransform readTransform(ASTNode node) {
+    Kind kind =
+        switch (node.getType()) {
+          case HiveParser.TOK_IDENTITY -> Kind.IDENTITY;
+          case HiveParser.TOK_YEAR -> Kind.YEAR;
+          case HiveParser.TOK_MONTH -> Kind.MONTH;
+          case HiveParser.TOK_DAY -> Kind.DAY;
+          case HiveParser.TOK_HOUR -> Kind.HOUR;
+          case HiveParser.TOK_BUCKET -> Kind.BUCKET;
+          case HiveParser.TOK_TRUNCATE -> Kind.TRUNCATE;
+          default -> throw tree.unsupportedNode(node);
+        };
+    String column = tree.identifier(node.child(node.getChildCount() - 1)).name();
+    return new PartitionTransform(kind, column, kind.hasSize() ? readCount(node.child(0)) : 0);
+  }
+
+  /**
+   * Reads a change of ALTER TABLE.
+   *
+   * @throws NyalaException NOT_SUPPORTED if it is none of the forms for Iceberg tables
+   */
+  TableChange readChange(ASTNode node) {
+    return switch (node.getType()) {
+      case HiveParser.TOK_ALTERTABLE_SETPARTSPEC ->
+          new AlterStatement.SetPartitionSpec(readTransforms(node));
+      case HiveParser.TOK_ALTERTABLE_CREATE_BRANCH -> readCreateReference(node, true);
+      case HiveParser.TOK_ALTERTABLE_CREATE_TAG -> readCreateReference(node, false);
+      case HiveParser.TOK_ALTERTABLE_DROP_BRANCH, HiveParser.TOK_ALTERTABLE_DROP_TAG ->
+          new AlterStatement.DropReference(
+              node.child(node.getChildCount() - 1).getText(),
+              node.getType() == HiveParser.TOK_ALTERTABLE_DROP_BRANCH,
+              node.child(0).getType() == HiveParser.TOK_IFEXISTS);
+      case HiveParser.TOK_ALTERTABLE_CONVERT -> {
+        if (!node.child(0).getText().equalsIgnoreCase("iceberg")) {
+          throw tree.notSupported(node, "CONVERT TO another format than ICEBERG");
+        }
+        yield new AlterStatement.ConvertToIceberg(
+            node.getChildCount() > 1 ? tree.properties(node.child(1)) : Map.of());
+      }
+      case HiveParser.TOK_ALTERTABLE_EXECUTE -> readExecute(node);
+      default -> throw tree.notSupported(node, "this form of ALTER TABLE");
+    };
+  }
+
+  private TableChange readCreateReference(ASTNode node, boolean isBranch) {
+    Optional<SnapshotChoice> snapshot = Optional.empty();
+    Optional<Duration> maxAge = Optional.empty();
+    OptionalInt minSnapshots = OptionalInt.empty();
+    Optional<Duration> maxSnapshotAge = Optional.empty();
+    for (ASTNode clause : children(node).subList(1, node.getChildCount())) {
+      ASTNode value = clause.child(0);
+      switch (clause.getType()) {
+        case HiveParser.TOK_AS_OF_VERSION, HiveParser.TOK_AS_OF_TIME ->
+            snapshot = Optional.of(readIdOrTime(value));
+        case HiveParser.TOK_AS_OF_TAG ->
+            snapshot = Optional.of(new SnapshotChoice.ByReference(value.getText()));
+        case HiveParser.TOK_RETAIN -> maxAge = Optional.of(readDuration(value, clause.child(1)));
+        case HiveParser.TOK_WITH_SNAPSHOT_RETENTION -> {
+          minSnapshots = OptionalInt.of(readCount(value));
+          if (clause.getChildCount() > 1) {
+            maxSnapshotAge = Optional.of(readDuration(clause.child(1), clause.child(2)));
+          }
+        }
+        default -> throw tree.unsupportedNode(clause);
+      }
+    }
+    return new CreateReference(
+        node.child(0).getText(), isBranch, snapshot, maxAge, minSnapshots, maxSnapshotAge);
+  }
+
+  /** Reads TOK_ALTERTABLE_EXECUTE (operation, arguments…). */
+  private TableChange readExecute(ASTNode node) {
+    List<ASTNode> arguments = children(node).subList(1, node.getChildCount());
+    return switch (node.child(0).getType()) {
+      case HiveParser.KW_ROLLBACK -> new AlterStatement.Rollback(readIdOrTime(arguments.get(0)));
+      case HiveParser.KW_SET_CURRENT_SNAPSHOT ->
+          new AlterStatement.SetCurrentSnapshot(readIdOrReference(arguments.get(0)));
+      case HiveParser.KW_FAST_FORWARD ->
+          new AlterStatement.FastForward(
+              arguments.size() == 1 ? "main" : tree.string(arguments.get(0)),
+              tree.string(arguments.get(arguments.size() - 1)));
+      case HiveParser.KW_CHERRY_PICK ->
+          new AlterStatement.CherryPick(parseId(arguments.get(0), arguments.get(0).getText()));
+      case HiveParser.KW_EXPIRE_SNAPSHOTS -> new ExpireSnapshots(readExpiry(arguments));
+      case HiveParser.KW_ORPHAN_FILES ->
+          new AlterStatement.DeleteOrphanFiles(arguments.stream().findFirst().map(tree::string));
+      default -> throw tree.unsupportedNode(node);
+    };
+  }
+
+  private AlterStatement.Expiry readExpiry(List<ASTNode> arguments) {
+    if (arguments.isEmpty()) {
+      return new AlterStatement.Expiry.ByProperties();
+    }
+    ASTNode first = arguments.get(0);
+    if (first.getType() == HiveParser.KW_RETAIN) {
+      return new AlterStatement.Expiry.RetainLast(readCount(arguments.get(1)));
+    }
+    String value = tree.string(first).strip();
+    if (arguments.size() == 2) {
+      return new AlterStatement.Expiry.Between(value, tree.string(arguments.get(1)));
+    }
+    if (!value.matches("[0-9,\\s]+")) {
+      return new AlterStatement.Expiry.OlderThan(value);
+    }
+    List<Long> ids = new ArrayList<>();
+    for (String id : value.split(",", -1)) {
+      ids.add(parseId(first, id.strip()));
+    }
+    return new AlterStatement.Expiry.ByIds(ids);
+  }
+
+  private SnapshotChoice readIdOrTime(ASTNode node) {
+    return node.getType() == HiveParser.StringLiteral
+        ? new SnapshotChoice.ByTime(tree.string(node))
+        : new SnapshotChoice.ById(parseId(node, node.getText()));
+  }
+
+  private SnapshotChoice readIdOrReference(ASTNode node) {
+    return switch (node.getType()) {
+      case HiveParser.StringLiteral -> new SnapshotChoice.ByReference(tree.string(node));
+      case HiveParser.TOK_TABLE_OR_COL -> new SnapshotChoice.ByReference(node.child(0).getText());
+      default -> new SnapshotChoice.ById(parseId(node, node.getText()));
+    };
+  }
+
+  /** Reads a number and one of the words DAY, HOUR and MINUTE, in the singular or the plural. */
+  private Duration readDuration(ASTNode amount, ASTNode unit) {
+    String word = unit.getText().toUpperCase(Locale.ROOT);
+    TimeUnit timeUnit = TimeUnit.valueOf(word.endsWith("S") ? word : word + "S");
+    return Duration.ofMillis(timeUnit.toMillis(readCount(amount)));
+  }
+
+  private int readCount(ASTNode node) {
+    if (!node.getText().matches("0*[1-9][0-9]{0,8}")) {
+      throw expected(node, "a whole number from 1 to 999999999", node.getText());
+    }
+    return Integer.parseInt(node.getText());
+  }
+
+  private long parseId(ASTNode node, String id) {
+    try {
+      return Long.parseLong(id);
+    } catch (NumberFormatException e) {
+      throw expected(node, "the id of a snapshot", id);
+    }
+  }
+
+  private NyalaException expected(ASTNode node, String what, String found) {
+    return HiveErrors.semantic(
+        "Line " + tree.location(node) + " Expected " + what + " instead of '" + found + "'");
+  }
+}

@@ -1,0 +1,111 @@
+package io.nyala.server.ddl.alter;
+
+import io.nyala.planner.parser.AlterStatement.AddColumns;
+import io.nyala.planner.parser.AlterStatement.ChangeColumn;
+import io.nyala.planner.parser.AlterStatement.ReplaceColumns;
+import io.nyala.planner.parser.DefinitionStatement.ColumnDefinition;
+import io.nyala.planner.parser.Identifier;
+import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.IcebergChanges;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableTags;
+import io.nyala.spi.security.SecurableObject.ColumnObject;
+import io.nyala.spi.security.TagPolicies;
+import io.nyala.storage.iceberg.DefinitionEdits.ColumnChange;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * ADD, REPLACE and CHANGE COLUMN for Iceberg tables. Files are read by field id, so a column keeps
+ * its values when it is renamed or moved. CASCADE has no effect.
+ */
+final class IcebergColumnChanges {
+  private final IcebergChanges changes;
+
+  IcebergColumnChanges(IcebergChanges changes) {
+    this.changes = changes;
+  }
+
+  CompiledStatement add(StatementContext context, TableSnapshot table, AddColumns add) {
+    Set<String> names = new HashSet<>(table.columns().stream().map(Column::name).toList());
+    List<Column> added = new ArrayList<>();
+    for (ColumnDefinition definition : add.columns()) {
+      if (!names.add(definition.name().name())) {
+        throw ColumnChanges.duplicateColumnError(definition.name().name());
+      }
+      added.add(ColumnChanges.toColumn(definition));
+    }
+    return changes.compile(
+        context, table, edit -> edit.definition().addColumns(table.columns(), added));
+  }
+
+  /** Drops the columns that the statement omits. As in Hive, it must not change anything else. */
+  CompiledStatement replace(StatementContext context, TableSnapshot table, ReplaceColumns replace) {
+    List<ColumnDefinition> remaining = replace.columns();
+    List<String> dropped = new ArrayList<>();
+    int matched = 0;
+    for (Column column : table.columns()) {
+      if (matched < remaining.size() && isUnchanged(column, remaining.get(matched))) {
+        matched++;
+      } else {
+        dropped.add(column.name());
+      }
+    }
+    if (matched < remaining.size() || dropped.isEmpty()) {
+      throw DdlErrors.failed(
+          "REPLACE COLUMNS can only drop columns of the Iceberg table "
+              + table.name()
+              + ". List the remaining columns unchanged and in their order, or use ADD COLUMNS or"
+              + " CHANGE COLUMN");
+    }
+    return changes.compile(
+        context, table, edit -> edit.definition().dropColumns(table.columns(), dropped));
+  }
+
+  private static boolean isUnchanged(Column column, ColumnDefinition definition) {
+    return column.name().equals(definition.name().name())
+        && column.type().equals(definition.type())
+        && definition.comment().map(column.comment()::equals).orElse(true);
+  }
+
+  CompiledStatement change(StatementContext context, TableSnapshot table, ChangeColumn change) {
+    if (change.constraint().isPresent()) {
+      table.requireNotIceberg("A constraint");
+    }
+    String oldName = change.column().name();
+    String newName = change.definition().name().name();
+    Column before =
+        table.columns().stream()
+            .filter(column -> column.name().equals(oldName))
+            .findFirst()
+            .orElseThrow(() -> ColumnChanges.unknownColumnError(oldName));
+    if (!newName.equals(oldName)
+        && table.columns().stream().anyMatch(column -> column.name().equals(newName))) {
+      throw ColumnChanges.duplicateColumnError(newName);
+    }
+    TagPolicies policies = context.accessControl().tags();
+    Set<String> tags =
+        policies.missing(
+            policies.of(table, oldName),
+            new ColumnObject(table.name().database(), table.name().table(), newName),
+            new TableTags(table.parameters()));
+    ColumnChange columnChange =
+        new ColumnChange(
+            oldName,
+            new Column(
+                newName,
+                change.definition().type(),
+                change.definition().comment().orElse(before.comment())),
+            change.first(),
+            change.after().map(Identifier::name),
+            tags.isEmpty() ? Map.of() : Map.of(newName, tags));
+    return changes.compile(
+        context, table, edit -> edit.definition().changeColumn(table.columns(), columnChange));
+  }
+}

@@ -1,0 +1,287 @@
+package io.nyala.server.ddl.alter;
+
+import static io.nyala.spi.security.AccessAction.UPDATE;
+
+import io.nyala.planner.parser.AlterStatement.CherryPick;
+import io.nyala.planner.parser.AlterStatement.ConvertToIceberg;
+import io.nyala.planner.parser.AlterStatement.CreateReference;
+import io.nyala.planner.parser.AlterStatement.DeleteOrphanFiles;
+import io.nyala.planner.parser.AlterStatement.DropReference;
+import io.nyala.planner.parser.AlterStatement.ExpireSnapshots;
+import io.nyala.planner.parser.AlterStatement.Expiry;
+import io.nyala.planner.parser.AlterStatement.FastForward;
+import io.nyala.planner.parser.AlterStatement.RewriteManifests;
+import io.nyala.planner.parser.AlterStatement.Rollback;
+import io.nyala.planner.parser.AlterStatement.SetCurrentSnapshot;
+import io.nyala.planner.parser.AlterStatement.SetPartitionSpec;
+import io.nyala.planner.parser.AlterStatement.SnapshotChoice;
+import io.nyala.planner.parser.AlterStatement.TableChange;
+import io.nyala.semantics.text.InstantText;
+import io.nyala.server.ddl.task.CatalogTask;
+import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.IcebergChanges;
+import io.nyala.server.ddl.task.TableChanges;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.server.statement.StatementTable.Section;
+import io.nyala.server.statement.TableChangeEntry;
+import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableVersion;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.FileCleanup;
+import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.IcebergConversion;
+import io.nyala.storage.iceberg.IcebergEdit;
+import io.nyala.storage.iceberg.IcebergProperties;
+import io.nyala.storage.iceberg.SnapshotEdits.Retention;
+import io.nyala.storage.metastore.client.TemporaryMetastore;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.snapshot.TemporaryNames;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * The forms of ALTER TABLE that exist only for Iceberg tables. Like all forms, they need ALTER and
+ * SELECT on all columns, without a row filter or mask. Those that change or delete rows or files
+ * need UPDATE as well.
+ */
+final class IcebergStatements {
+  /** Hive's default for the age of orphan files (AlterTableExecuteAnalyzer). */
+  private static final Duration DEFAULT_ORPHAN_AGE = Duration.ofDays(3);
+
+  /** Younger files are never deleted as orphans, because a running write may still commit them. */
+  private static final Duration MIN_ORPHAN_AGE = Duration.ofDays(1);
+
+  private final CoordinatorStorage storage;
+  private final IcebergChanges changes;
+  private final InstantSource clock;
+
+  IcebergStatements(CoordinatorStorage storage, InstantSource clock) {
+    this.storage = storage;
+    this.changes = new IcebergChanges(storage);
+    this.clock = clock;
+  }
+
+  void addTo(Section tables) {
+    tables
+        .change(
+            ConvertToIceberg.class,
+            "ALTER TABLE … CONVERT TO ICEBERG (of an ORC table)",
+            "alter table u convert to iceberg")
+        .supportsImpersonation()
+        .handlerRequires(UPDATE, TableObject.class)
+        .handle((context, table, partition, convert) -> convert(context, table, convert));
+    handle(
+        tables.change(
+            SetPartitionSpec.class,
+            "ALTER TABLE … SET PARTITION SPEC",
+            "alter table ice set partition spec (bucket(8, a))"),
+        (context, set) -> edit -> edit.definition().setPartitioning(set.transforms()));
+    handle(
+        tables
+            .change(
+                CreateReference.class,
+                "ALTER TABLE … CREATE BRANCH",
+                "alter table ice create branch b")
+            .form("ALTER TABLE … CREATE TAG", "alter table ice create tag g"),
+        IcebergStatements::createReference);
+    handle(
+        tables
+            .change(
+                DropReference.class, "ALTER TABLE … DROP BRANCH", "alter table ice drop branch b")
+            .form("ALTER TABLE … DROP TAG", "alter table ice drop tag g"),
+        (context, drop) ->
+            edit -> edit.snapshots().dropReference(drop.name(), drop.isBranch(), drop.ifExists()));
+    addSnapshotChanges(tables);
+    addMaintenance(tables);
+  }
+
+  private void addSnapshotChanges(Section tables) {
+    handleAsWrite(
+        tables.change(
+            Rollback.class,
+            "ALTER TABLE … EXECUTE ROLLBACK",
+            "alter table ice execute rollback(1)"),
+        IcebergStatements::rollBack);
+    handleAsWrite(
+        tables.change(
+            SetCurrentSnapshot.class,
+            "ALTER TABLE … EXECUTE SET_CURRENT_SNAPSHOT",
+            "alter table ice execute set_current_snapshot(1)"),
+        (context, set) -> edit -> edit.snapshots().setCurrent(toVersion(context, set.snapshot())));
+    handleAsWrite(
+        tables.change(
+            FastForward.class,
+            "ALTER TABLE … EXECUTE FAST-FORWARD",
+            "alter table ice execute fast-forward 'b'"),
+        (context, move) -> edit -> edit.snapshots().fastForward(move.branch(), move.target()));
+    handleAsWrite(
+        tables.change(
+            CherryPick.class,
+            "ALTER TABLE … EXECUTE CHERRY-PICK",
+            "alter table ice execute cherry-pick 1"),
+        (context, pick) -> edit -> edit.snapshots().cherryPick(pick.snapshotId()));
+  }
+
+  private void addMaintenance(Section tables) {
+    handleAsWrite(
+        tables.change(
+            ExpireSnapshots.class,
+            "ALTER TABLE … EXECUTE EXPIRE_SNAPSHOTS",
+            "alter table ice execute expire_snapshots retain last 5"),
+        (context, expire) -> edit -> expire(context, expire.expiry(), edit.cleanup()));
+    handleAsWrite(
+        tables.change(
+            DeleteOrphanFiles.class,
+            "ALTER TABLE … EXECUTE DELETE ORPHAN-FILES",
+            "alter table ice execute delete orphan-files"),
+        this::deleteOrphans);
+    handleAsWrite(
+        tables.change(
+            RewriteManifests.class,
+            "ALTER TABLE … EXECUTE REWRITE_MANIFESTS",
+            "alter table ice execute rewrite_manifests"),
+        (context, rewrite) -> edit -> edit.snapshots().rewriteManifests());
+  }
+
+  /**
+   * Completes the entry of a change.
+   *
+   * @param compiler checks the statement and returns the work that runs later
+   */
+  private <C extends TableChange> void handle(
+      TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
+    entry
+        .supportsImpersonation()
+        .handleOnlyIceberg(
+            (context, table, change) ->
+                changes.compile(context, table, compiler.apply(context, change)));
+  }
+
+  /** Works as {@link #handle}, for a change that also needs the right UPDATE. */
+  private <C extends TableChange> void handleAsWrite(
+      TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
+    entry
+        .supportsImpersonation()
+        .handlerRequires(UPDATE, TableObject.class)
+        .handleOnlyIceberg(
+            (context, table, change) -> {
+              context.require(UPDATE, table.name());
+              return changes.compile(context, table, compiler.apply(context, change));
+            });
+  }
+
+  private static Consumer<IcebergEdit> createReference(
+      StatementContext context, CreateReference create) {
+    TableVersion version =
+        create.snapshot().map(choice -> toVersion(context, choice)).orElse(TableVersion.CURRENT);
+    Retention retention =
+        new Retention(create.maxAge(), create.minSnapshots(), create.maxSnapshotAge());
+    return create.isBranch()
+        ? edit -> edit.snapshots().createBranch(create.name(), version, retention)
+        : edit -> edit.snapshots().createTag(create.name(), version, create.maxAge());
+  }
+
+  private static Consumer<IcebergEdit> rollBack(StatementContext context, Rollback rollback) {
+    if (rollback.snapshot() instanceof SnapshotChoice.ByTime choice) {
+      Instant time = parseTime(context, choice.time());
+      return edit -> edit.snapshots().rollBackTo(time);
+    }
+    return edit -> edit.snapshots().rollBackTo(((SnapshotChoice.ById) rollback.snapshot()).id());
+  }
+
+  private static void expire(StatementContext context, Expiry expiry, FileCleanup cleanup) {
+    if (expiry instanceof Expiry.OlderThan older) {
+      cleanup.expireOlderThan(parseTime(context, older.time()));
+    } else if (expiry instanceof Expiry.Between range) {
+      cleanup.expireBetween(parseTime(context, range.from()), parseTime(context, range.to()));
+    } else if (expiry instanceof Expiry.ByIds listed) {
+      cleanup.expireByIds(listed.ids());
+    } else if (expiry instanceof Expiry.RetainLast last) {
+      cleanup.expireRetainingLast(last.count());
+    } else {
+      cleanup.expireByProperties();
+    }
+  }
+
+  private Consumer<IcebergEdit> deleteOrphans(StatementContext context, DeleteOrphanFiles delete) {
+    Instant now = clock.instant();
+    Instant olderThan =
+        delete
+            .olderThan()
+            .map(time -> parseTime(context, time))
+            .orElse(now.minus(DEFAULT_ORPHAN_AGE));
+    if (olderThan.isAfter(now.minus(MIN_ORPHAN_AGE))) {
+      throw DdlErrors.failed(
+          "Files of the last 24 hours may belong to running writes and cannot be deleted as orphans."
+              + " Give an earlier time after OLDER THAN");
+    }
+    return edit -> edit.cleanup().deleteOrphans(olderThan);
+  }
+
+  private static TableVersion toVersion(StatementContext context, SnapshotChoice choice) {
+    if (choice instanceof SnapshotChoice.ByTime byTime) {
+      return new TableVersion.AsOf(parseTime(context, byTime.time()));
+    }
+    return choice instanceof SnapshotChoice.ById byId
+        ? new TableVersion.SnapshotId(byId.id())
+        : new TableVersion.Reference(((SnapshotChoice.ByReference) choice).name());
+  }
+
+  /** Parses a time. A time without a zone is in the session's time zone. */
+  private static Instant parseTime(StatementContext context, String text) {
+    return InstantText.parse(text, context.session().settings().zone())
+        .map(time -> Instant.ofEpochSecond(time.seconds(), time.nanos()))
+        .orElseThrow(
+            () ->
+                HiveErrors.semantic(
+                    "'" + text + "' is not a time; write one like '2026-01-31 12:00:00'"));
+  }
+
+  private CompiledStatement convert(
+      StatementContext context, TableSnapshot table, ConvertToIceberg convert) {
+    context.require(UPDATE, table.name());
+    if (TemporaryMetastore.keeps(table.name())) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED, "A temporary table cannot be converted to Iceberg");
+    }
+    IcebergConversion.requireConvertible(table);
+    context.snapshot().requireWritable(table);
+    IcebergProperties.requireValid(table.name(), convert.properties());
+    return CatalogTask.cancellable(
+        cancellation -> {
+          IcebergCaller caller = IcebergChanges.caller(context, table.name(), cancellation);
+          try {
+            new IcebergConversion(storage.icebergCatalog(), caller, table.name())
+                .convert(() -> listFiles(table, caller), convert.properties());
+          } finally {
+            storage.catalog().invalidate(table);
+          }
+        });
+  }
+
+  /** Reads a table and its files past all caches. Called while the table is locked. */
+  private IcebergConversion.Source listFiles(TableSnapshot compiled, IcebergCaller caller) {
+    storage.catalog().invalidate(compiled);
+    TableSnapshot table = TableChanges.reloadTable(storage.catalog().metastore(), compiled.name());
+    IcebergConversion.requireConvertible(table);
+    storage.moves().requireNoPendingChange(table);
+    QuerySnapshot snapshot =
+        storage.catalog().openSnapshot(TemporaryNames.INTERNAL, caller.hdfsUser());
+    try {
+      List<PartitionSnapshot> partitions = snapshot.partitions(table);
+      return new IcebergConversion.Source(table, partitions, snapshot.files(table, partitions));
+    } finally {
+      snapshot.end();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.nyala.server.ddl.inspect;
+
+import static io.nyala.server.ddl.inspect.CreateTableText.quote;
+import static io.nyala.server.ddl.inspect.CreateTableText.quoteName;
+
+import io.nyala.planner.parser.InspectionStatement.ShowCreateTable;
+import io.nyala.planner.parser.InspectionStatement.ShowPartitions;
+import io.nyala.server.ddl.task.CatalogTask;
+import io.nyala.server.ddl.task.IcebergChanges;
+import io.nyala.server.ddl.task.TextRows;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.SessionSetting;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.IcebergDefinition;
+import io.nyala.storage.iceberg.IcebergPartitions;
+import io.nyala.storage.iceberg.IcebergProperties;
+import io.nyala.storage.iceberg.IcebergSnapshot;
+import io.nyala.storage.metastore.statistics.StatisticsParameters;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** The parts of SHOW and DESCRIBE that need the metadata of an Iceberg table. */
+final class IcebergInspection {
+  private final IcebergChanges tables;
+  private final HdfsAccess hdfs;
+
+  IcebergInspection(CoordinatorStorage storage) {
+    this.tables = new IcebergChanges(storage);
+    this.hdfs = storage.hdfs();
+  }
+
+  /**
+   * Prints the statement that creates a table. Properties that describe the table's state are left
+   * out, so that the statement can be run again.
+   */
+  CompiledStatement showCreateTable(
+      StatementContext context, TableSnapshot table, ShowCreateTable statement) {
+    String name =
+        statement.table().database().map(database -> quoteName(database) + ".").orElse("")
+            + quoteName(statement.table().table());
+    return CatalogTask.rows(
+        TextRows.schema("createtab_stmt"),
+        rows -> {
+          IcebergDefinition definition = tables.readDefinition(context, table);
+          addList(
+              "CREATE EXTERNAL TABLE " + name + "(",
+              table.columns().stream().map(IcebergInspection::formatColumn).toList(),
+              rows);
+          if (table.parameters().containsKey("comment")) {
+            rows.add("COMMENT " + quote(table.parameters().get("comment")));
+          }
+          if (!definition.partitioning().isEmpty()) {
+            addList(
+                "PARTITIONED BY SPEC ( ",
+                definition.partitioning().stream()
+                    .map(transform -> transform.toSql(quoteName(transform.column())))
+                    .toList(),
+                rows);
+          }
+          rows.add("STORED BY ");
+          rows.add("  " + quote(IcebergDefinition.STORAGE_HANDLER) + " ");
+          rows.add("LOCATION");
+          rows.add("  " + quote(table.location()));
+          addList("TBLPROPERTIES (", formatProperties(table, definition), rows);
+        });
+  }
+
+  /** Adds a line that opens a parenthesis, and then one line for each item. */
+  private static void addList(String opening, List<String> items, TextRows rows) {
+    rows.add(opening);
+    for (int i = 0; i < items.size(); i++) {
+      rows.add("  " + items.get(i) + (i + 1 < items.size() ? ", " : ")"));
+    }
+  }
+
+  private static String formatColumn(Column column) {
+    String comment = column.comment().isEmpty() ? "" : " COMMENT " + quote(column.comment());
+    return quoteName(column.name()) + " " + CreateTableText.formatType(column.type()) + comment;
+  }
+
+  private static List<String> formatProperties(TableSnapshot table, IcebergDefinition definition) {
+    Map<String, String> properties = new TreeMap<>(table.parameters());
+    properties.remove("comment");
+    properties.put(IcebergProperties.FORMAT_VERSION, Integer.toString(definition.formatVersion()));
+    return properties.keySet().stream()
+        .filter(
+            name -> IcebergProperties.isSettable(name) && !StatisticsParameters.revealsRows(name))
+        .map(name -> quote(name) + "=" + quote(properties.get(name)))
+        .toList();
+  }
+
+  /**
+   * Adds Hive's block about the partition transforms of the columns that the user may see. Adds
+   * nothing if the metadata cannot be read, so that such a table can still be described.
+   */
+  void describeTransforms(StatementContext context, TableSnapshot table, TableDetails details) {
+    List<PartitionTransform> transforms;
+    try {
+      transforms = tables.readDefinition(context, table).partitioning();
+    } catch (NyalaException e) {
+      if (e.code() == ErrorCode.CANCELED) {
+        throw e;
+      }
+      return;
+    }
+    List<PartitionTransform> visible =
+        transforms.stream().filter(transform -> isVisible(context, table, transform)).toList();
+    if (!visible.isEmpty()) {
+      details.addHeading("# Partition Transform Information");
+      details.addRow("# col_name", "transform_type");
+      for (PartitionTransform transform : visible) {
+        String size = transform.kind().hasSize() ? "[" + transform.size() + "]" : "";
+        details.addRow(transform.column(), transform.kind() + size);
+      }
+    }
+  }
+
+  /** A transform of a field of a struct is visible if the struct's column is. */
+  private static boolean isVisible(
+      StatementContext context, TableSnapshot table, PartitionTransform transform) {
+    return table.columns().stream()
+        .filter(column -> (transform.column() + ".").startsWith(column.name() + "."))
+        .allMatch(column -> context.mayDescribe(table, column.name()));
+  }
+
+  /**
+   * Lists the partitions of the current snapshot. Their names have values of current and former
+   * columns, so the user must be permitted to read all versions of the table unchanged.
+   */
+  CompiledStatement showPartitions(
+      StatementContext context, TableSnapshot table, ShowPartitions statement) {
+    TableSnapshot unused = tables.requireAllVersions(context, table);
+    if (!statement.partition().isEmpty()
+        || statement.filter().isPresent()
+        || !statement.order().isEmpty()) {
+      table.requireNotIceberg("SHOW PARTITIONS with PARTITION, WHERE or ORDER BY");
+    }
+    IcebergSnapshot state = tables.readState(context, table);
+    long limit = statement.limit() < 0 ? Long.MAX_VALUE : statement.limit();
+    boolean decodes = context.session().settings().flag(SessionSetting.DECODED_PARTITIONS);
+    return CatalogTask.rows(
+        TextRows.schema("partition"),
+        rows -> {
+          SortedSet<String> names = IcebergPartitions.names(state, hdfs);
+          if (names.isEmpty() && IcebergDefinition.of(state).partitioning().isEmpty()) {
+            throw HiveErrors.ddlTask(
+                ErrorCode.NOT_PARTITIONED,
+                "Table " + table.name().table() + " is not a partitioned table");
+          }
+          names.stream()
+              .limit(limit)
+              .forEach(
+                  name ->
+                      rows.add(decodes ? URLDecoder.decode(name, StandardCharsets.UTF_8) : name));
+        });
+  }
+}

@@ -1,0 +1,193 @@
+package io.nyala.server.ddl.table;
+
+import io.nyala.planner.parser.DefinitionStatement.CreateTable;
+import io.nyala.planner.parser.DefinitionStatement.CreateTableLike;
+import io.nyala.planner.parser.DefinitionStatement.StorageClause;
+import io.nyala.planner.parser.DefinitionStatement.TableKeyword;
+import io.nyala.server.ddl.task.CatalogTask;
+import io.nyala.server.ddl.task.DdlErrors;
+import io.nyala.server.ddl.task.IcebergChanges;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.IcebergDefinition;
+import io.nyala.storage.iceberg.IcebergProperties;
+import io.nyala.storage.metastore.model.HiveProperty;
+import io.nyala.storage.metastore.model.NewTable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.hadoop.fs.Path;
+
+/** The parts of CREATE TABLE that differ for tables that are STORED BY ICEBERG. */
+final class IcebergCreation {
+  private final CoordinatorStorage storage;
+
+  IcebergCreation(CoordinatorStorage storage) {
+    this.storage = storage;
+  }
+
+  /**
+   * Refuses the clauses that an Iceberg table cannot have.
+   *
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  static void requireSupportedClauses(CreateTable statement) {
+    requirePermanent(statement.temporary(), statement.keyword());
+    if (statement.buckets().isPresent() || statement.skew().isPresent()) {
+      throw notSupported("CLUSTERED BY or SKEWED BY. Use PARTITIONED BY SPEC (bucket(n, column))");
+    }
+    if (!statement.constraints().isEmpty()) {
+      throw notSupported("constraints. Leave them out");
+    }
+    StorageClause clause = statement.storage();
+    // Hive's SHOW CREATE TABLE prints Iceberg's serde and its only property.
+    if (!clause.serde().map(IcebergDefinition.FORMAT.serdeLibrary()::equals).orElse(true)
+        || !clause.serdeProperties().keySet().stream().allMatch("serialization.format"::equals)) {
+      throw notSupported("ROW FORMAT or SERDEPROPERTIES. Use STORED AS and TBLPROPERTIES");
+    }
+  }
+
+  private static void requirePermanent(boolean isTemporary, TableKeyword keyword) {
+    if (isTemporary || keyword != TableKeyword.NONE) {
+      throw notSupported("the keywords TEMPORARY, MANAGED and TRANSACTIONAL. Leave them out");
+    }
+  }
+
+  private static NyalaException notSupported(String clause) {
+    return new NyalaException(ErrorCode.NOT_SUPPORTED, "An Iceberg table cannot have " + clause);
+  }
+
+  /**
+   * Returns the checked properties of a new table.
+   *
+   * @param fileFormat the word after STORED AS
+   */
+  static Map<String, String> properties(
+      TableName table, Map<String, String> declared, Optional<String> fileFormat) {
+    Map<String, String> properties = new HashMap<>(declared);
+    fileFormat.ifPresent(
+        format -> {
+          String other =
+              properties.put(IcebergProperties.FILE_FORMAT, format.toLowerCase(Locale.ROOT));
+          if (other != null && !other.equalsIgnoreCase(format)) {
+            throw notSupported("both STORED AS " + format + " and the format '" + other + "'");
+          }
+        });
+    IcebergProperties.requireValid(table, properties);
+    HiveProperty.requireSupported(table, properties);
+    return properties;
+  }
+
+  /**
+   * Returns the directory of a new table. A renamed Iceberg table keeps its directory, so the
+   * default directory may be in use. The new table then gets one with a random suffix.
+   *
+   * @param declared the authorized LOCATION of the statement
+   */
+  String chooseLocation(StatementContext context, TableName table, Optional<String> declared) {
+    String location = declared.orElseGet(() -> storage.editor().defaultLocation(table));
+    boolean hasTable = containsTable(context, location);
+    if (declared.isPresent() && hasTable) {
+      throw DdlErrors.failed(
+          "Cannot create the Iceberg table "
+              + table
+              + " in "
+              + location
+              + ", which contains another table. Choose another LOCATION");
+    }
+    return declared.isEmpty()
+            && (hasTable || context.pathFinder().find(location, path -> true).isPresent())
+        ? location + "-" + UUID.randomUUID().toString().replace("-", "")
+        : location;
+  }
+
+  /** Returns whether the directory of a table is a location or is below it. */
+  private static boolean containsTable(StatementContext context, String location) {
+    return context.overlappingTables().apply(location).stream()
+        .flatMap(name -> context.snapshot().table(name).stream())
+        .anyMatch(table -> pathOf(table.location()).startsWith(pathOf(location)));
+  }
+
+  /**
+   * Refuses a default directory that a renamed Iceberg table still has. A plain table would read
+   * the Iceberg table's files, and DROP TABLE would delete them.
+   */
+  static void requireNoIcebergTableAt(StatementContext context, TableName table, String location) {
+    if (context.overlappingTables().apply(location).stream()
+        .flatMap(name -> context.snapshot().table(name).stream())
+        .anyMatch(
+            other -> other.isIceberg() && pathOf(other.location()).equals(pathOf(location)))) {
+      throw DdlErrors.failed(
+          "The default directory of "
+              + table
+              + " belongs to an Iceberg table that has another name now. Add a LOCATION");
+    }
+  }
+
+  /** Returns the path of a directory, without scheme and authority and with a slash at the end. */
+  private static String pathOf(String location) {
+    return new Path(location).toUri().getPath() + "/";
+  }
+
+  /**
+   * Compiles an authorized CREATE TABLE LIKE. The table gets the columns and the partitioning of
+   * the source.
+   */
+  CompiledStatement compileLike(
+      StatementContext context,
+      CreateTableLike statement,
+      TableSnapshot source,
+      TableName name,
+      Optional<String> location) {
+    requirePermanent(statement.temporary(), statement.keyword());
+    NewTable table =
+        new NewTable(
+            name,
+            statement.external(),
+            context.user(),
+            Optional.of(chooseLocation(context, name, location)),
+            IcebergDefinition.FORMAT,
+            source.columns(),
+            source.partitionColumns(),
+            Optional.empty(),
+            Optional.empty(),
+            properties(name, statement.properties(), statement.fileFormat()));
+    List<PartitionTransform> partitioning =
+        source.isIceberg()
+            ? new IcebergChanges(storage).readDefinition(context, source).partitioning()
+            : List.of();
+    return compile(context, table, partitioning, statement.ifNotExists());
+  }
+
+  /** Returns a statement that creates a table without rows. */
+  CompiledStatement compile(
+      StatementContext context,
+      NewTable table,
+      List<PartitionTransform> partitioning,
+      boolean ifNotExists) {
+    return CatalogTask.cancellable(
+        cancellation -> {
+          try {
+            storage
+                .icebergCatalog()
+                .create(
+                    IcebergChanges.caller(context, table.name(), cancellation),
+                    table,
+                    partitioning);
+          } catch (NyalaException e) {
+            if (!ifNotExists || e.code() != ErrorCode.TABLE_EXISTS) {
+              throw e;
+            }
+          }
+        });
+  }
+}

@@ -1,0 +1,72 @@
+package io.nyala.server.ddl.task;
+
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.StatementContext;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.TableVersion;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.IcebergDefinition;
+import io.nyala.storage.iceberg.IcebergEdit;
+import io.nyala.storage.iceberg.IcebergSnapshot;
+import java.util.function.Consumer;
+
+/**
+ * Runs changes of Iceberg tables, and reads the parts of their definitions that the metastore does
+ * not have. Unlike {@link TableChanges}, it takes no lock, because each commit takes its own.
+ */
+public final class IcebergChanges {
+  private final CoordinatorStorage storage;
+
+  public IcebergChanges(CoordinatorStorage storage) {
+    this.storage = storage;
+  }
+
+  public static IcebergCaller caller(
+      StatementContext context, TableName table, CancellationToken cancellation) {
+    return new IcebergCaller(context.hdfsUser(table), context.access().queryId(), cancellation);
+  }
+
+  /** Returns a statement that runs an authorized change. */
+  public CompiledStatement compile(
+      StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
+    return CatalogTask.cancellable(
+        cancellation -> {
+          IcebergCaller caller = caller(context, table.name(), cancellation);
+          try {
+            change.accept(new IcebergEdit(storage.icebergCatalog(), caller, table.name()));
+          } finally {
+            storage.catalog().invalidate(table);
+          }
+        });
+  }
+
+  /** Reads the current state of a table as the statement's user. Blocks on HDFS. */
+  public IcebergSnapshot readState(StatementContext context, TableSnapshot table) {
+    return storage
+        .catalog()
+        .iceberg()
+        .open(context.hdfsUser(table.name()), table, TableVersion.CURRENT);
+  }
+
+  public IcebergDefinition readDefinition(StatementContext context, TableSnapshot table) {
+    return IcebergDefinition.of(readState(context, table));
+  }
+
+  /**
+   * Requires that the user may read all current, renamed and dropped columns without a row filter
+   * or mask. Old snapshots and partitions still have the values of former columns.
+   *
+   * @return the table with all those columns
+   */
+  public TableSnapshot requireAllVersions(StatementContext context, TableSnapshot table) {
+    TableSnapshot allVersions =
+        table.withSchema(readDefinition(context, table).columnsOfAllVersions(), table.snapshotId());
+    context.requireColumns(AccessAction.SELECT, allVersions);
+    context.requireUnrestricted(AccessAction.SELECT, allVersions);
+    return allVersions;
+  }
+}
