@@ -23,6 +23,7 @@ public final class BuiltInFunctions {
     DateFunctions.addTo(table);
     MaskFunctions.addTo(table);
     HashFunctions.addTo(table);
+    IcebergFunctions.addTo(table);
     DocumentFunctions.addTo(table);
     FormatFunctions.addTo(table);
     MiscFunctions.addTo(table);

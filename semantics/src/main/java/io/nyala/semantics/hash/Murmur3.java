@@ -24,11 +24,11 @@ public final class Murmur3 {
     return h ^ h >>> 16;
   }
 
-  public static int hash(byte[] data, int start, int length) {
-    int hash = SEED;
+  /** Mixes all complete blocks of four bytes into a hash. */
+  private static int mixBlocks(int seed, byte[] data, int start, int length) {
+    int hash = seed;
     int end = start + (length & ~3);
-    int i = start;
-    for (; i < end; i += 4) {
+    for (int i = start; i < end; i += 4) {
       hash =
           mix(
               hash,
@@ -37,9 +37,14 @@ public final class Murmur3 {
                   | (data[i + 2] & 0xFF) << 16
                   | data[i + 3] << 24);
     }
+    return hash;
+  }
+
+  public static int hash(byte[] data, int start, int length) {
+    int hash = mixBlocks(SEED, data, start, length);
     int tail = 0;
     for (int k = (length & 3) - 1; k >= 0; k--) {
-      tail ^= data[i + k] << 8 * k;
+      tail ^= data[start + (length & ~3) + k] << 8 * k;
     }
     hash ^= Integer.rotateLeft(tail * C1, 15) * C2;
     return finish(hash, length);
@@ -60,5 +65,20 @@ public final class Murmur3 {
   public static int hashLong(long value) {
     long bytes = Long.reverseBytes(value);
     return finish(mix(mix(SEED, (int) bytes), (int) (bytes >>> 32)), 8);
+  }
+
+  /** Returns the hash of the original algorithm with the seed 0, which Iceberg uses. */
+  public static int standardHash(byte[] data, int start, int length) {
+    int tail = 0;
+    for (int k = (length & 3) - 1; k >= 0; k--) {
+      tail ^= (data[start + (length & ~3) + k] & 0xFF) << 8 * k;
+    }
+    return finish(
+        mixBlocks(0, data, start, length) ^ Integer.rotateLeft(tail * C1, 15) * C2, length);
+  }
+
+  /** Returns {@link #standardHash} of the eight bytes of a long, little-endian. */
+  public static int standardHashOfLong(long value) {
+    return finish(mix(mix(0, (int) value), (int) (value >>> 32)), 8);
   }
 }

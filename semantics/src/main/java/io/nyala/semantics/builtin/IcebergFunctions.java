@@ -1,0 +1,108 @@
+package io.nyala.semantics.builtin;
+
+import static io.nyala.spi.type.DataType.INT;
+
+import io.nyala.semantics.function.Arguments;
+import io.nyala.semantics.function.FunctionTable;
+import io.nyala.semantics.function.Kernel;
+import io.nyala.semantics.function.Signature;
+import io.nyala.semantics.kernel.IcebergKernels;
+import io.nyala.semantics.type.TypeCoercion;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.DataType.DecimalType;
+import java.util.List;
+
+/**
+ * Declares the partition transforms of Iceberg tables as functions, under Hive's names. Writes to
+ * Iceberg tables use them to compute the partition of each row.
+ */
+final class IcebergFunctions {
+  private IcebergFunctions() {}
+
+  static void addTo(FunctionTable table) {
+    table
+        .scalar(
+            "iceberg_bucket",
+            "iceberg_bucket(value, n) - Iceberg's bucket of a value, from 0 to n - 1")
+        .example("iceberg_bucket(34, 16)", "3")
+        .types(
+            (name, actual) ->
+                Signature.scalar(List.of(firstParameter(name, actual, true), INT), INT))
+        .kernels(
+            (parameters, result) ->
+                Kernel.find(
+                    IcebergKernels.class,
+                    parameters.get(0) instanceof DecimalType ? "bucketOfDecimal" : "bucket",
+                    parameters,
+                    result));
+    table
+        .scalar(
+            "iceberg_truncate",
+            "iceberg_truncate(value, n) - the first n characters or bytes, or a number rounded down to a multiple of n")
+        .note("For a decimal, n counts in units of its last digit.")
+        .example("iceberg_truncate(-1, 10)", "-10")
+        .types(
+            (name, actual) -> {
+              DataType type = firstParameter(name, actual, false);
+              return Signature.scalar(List.of(type, INT), type);
+            })
+        .kernels(IcebergFunctions::truncateKernel);
+    addTimeUnit(table, "year", "1");
+    addTimeUnit(table, "month", "13");
+    addTimeUnit(table, "day", "396");
+    addTimeUnit(table, "hour", "9504");
+  }
+
+  private static void addTimeUnit(FunctionTable table, String unit, String exampleResult) {
+    String name = "iceberg_" + unit;
+    FunctionTable.Entry entry =
+        table
+            .scalar(name, name + "(time) - the number of whole " + unit + "s since 1970 began")
+            .example(name + "(timestamp '1971-02-01 00:00:00')", exampleResult)
+            .overload(INT, DataType.TIMESTAMP)
+            .overload(INT, DataType.TIMESTAMPLOCALTZ);
+    if (!unit.equals("hour")) {
+      entry.overload(INT, DataType.DATE);
+    }
+    entry.kernel(IcebergKernels.class, unit);
+  }
+
+  /** Checks the arguments of a bucket or truncate call, and returns the type of the first one. */
+  private static DataType firstParameter(String name, List<DataType> actual, boolean acceptsTimes) {
+    Arguments.count(name, actual, 2, 2);
+    DataType type = actual.get(0);
+    DataType parameter =
+        switch (type.kind()) {
+          case VOID, TINYINT, SMALLINT, INT -> INT;
+          case STRING, VARCHAR, CHAR -> DataType.STRING;
+          case BIGINT, DECIMAL, BINARY -> type;
+          case DATE, TIMESTAMP, TIMESTAMPLOCALTZ -> acceptsTimes ? type : null;
+          default -> null;
+        };
+    if (parameter == null || TypeCoercion.conversionCost(actual.get(1), INT) < 0) {
+      throw Arguments.wrongTypes(
+          name,
+          actual,
+          name
+              + "(integer | decimal | string | binary"
+              + (acceptsTimes ? " | date | timestamp" : "")
+              + ", int)");
+    }
+    return parameter;
+  }
+
+  private static Kernel truncateKernel(List<DataType> parameters, DataType result) {
+    if (result instanceof DecimalType decimal) {
+      return Kernel.find(
+          IcebergKernels.class, "truncateDecimal", parameters, result, decimal.precision());
+    }
+    String method =
+        switch (result.kind()) {
+          case INT -> "truncateInt";
+          case STRING -> "truncateString";
+          case BINARY -> "truncateBinary";
+          default -> "truncate";
+        };
+    return Kernel.find(IcebergKernels.class, method, parameters, result);
+  }
+}

@@ -1,0 +1,139 @@
+package io.nyala.semantics.kernel;
+
+import io.nyala.semantics.hash.Murmur3;
+import io.nyala.semantics.text.CivilCalendar;
+import io.nyala.semantics.value.ByteRange;
+import io.nyala.semantics.value.Int128;
+import io.nyala.semantics.value.TimestampHolder;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+
+/**
+ * Computes the partition transforms of Iceberg tables, as the section "Partition Transforms" and
+ * appendix B of Iceberg's table specification define them.
+ */
+public final class IcebergKernels {
+  private static final int EPOCH_YEAR = 1970;
+  private static final long SECONDS_PER_HOUR = 3_600;
+  private static final long SECONDS_PER_DAY = 86_400;
+
+  private IcebergKernels() {}
+
+  /** Holds the bytes of a decimal while it is hashed. */
+  public static final class DecimalBytes {
+    private final byte[] bytes = new byte[2 * Long.BYTES];
+  }
+
+  /** Returns the bucket of an integer or a date. */
+  public static long bucket(long value, long buckets) {
+    return bucketOfHash(Murmur3.standardHashOfLong(value), buckets);
+  }
+
+  /** Returns the bucket of a string or a binary value. */
+  public static long bucket(ByteRange value, long buckets) {
+    return bucketOfHash(Murmur3.standardHash(value.data, value.start, value.length), buckets);
+  }
+
+  /** Returns the bucket of a timestamp, which is that of its microseconds since 1970. */
+  public static long bucket(TimestampHolder value, long buckets) {
+    return bucket(value.seconds * 1_000_000 + value.nanos / 1_000, buckets);
+  }
+
+  /**
+   * Returns the bucket of a decimal. Hashes the shortest two's complement of its unscaled value.
+   */
+  public static long bucketOfDecimal(Int128 value, long buckets, DecimalBytes scratch) {
+    byte[] bytes = scratch.bytes;
+    for (int i = 0; i < Long.BYTES; i++) {
+      bytes[i] = (byte) (value.high >> (Long.SIZE - Byte.SIZE * (i + 1)));
+      bytes[Long.BYTES + i] = (byte) (value.low >> (Long.SIZE - Byte.SIZE * (i + 1)));
+    }
+    int start = 0;
+    // skips leading bytes that only repeat the sign bit of the next byte
+    while (start < bytes.length - 1 && bytes[start] == bytes[start + 1] >> (Byte.SIZE - 1)) {
+      start++;
+    }
+    return bucketOfHash(Murmur3.standardHash(bytes, start, bytes.length - start), buckets);
+  }
+
+  private static long bucketOfHash(int hash, long buckets) {
+    return (hash & Integer.MAX_VALUE) % requirePositive(buckets);
+  }
+
+  /** Rounds a BIGINT down to a multiple of {@code width}. Overflows as Iceberg's library does. */
+  public static long truncate(long value, long width) {
+    return value - Math.floorMod(value, requirePositive(width));
+  }
+
+  /** Rounds an INT down to a multiple of {@code width}. Overflows as Iceberg's library does. */
+  public static long truncateInt(long value, long width) {
+    return (int) truncate(value, width);
+  }
+
+  /** Rounds the unscaled value of a decimal down to a multiple of {@code width}. */
+  public static void truncateDecimal(Int128 value, long width, int precision, Int128 result) {
+    requirePositive(width);
+    // Horner's rule over 32 bits at a time; width is below 2^31, so no step overflows
+    long remainder = Math.floorMod(value.high, width);
+    remainder = (remainder << Integer.SIZE | value.low >>> Integer.SIZE) % width;
+    remainder = (remainder << Integer.SIZE | (value.low & 0xffffffffL)) % width;
+    result.set(value);
+    if (remainder > 0) {
+      boolean unused = result.add(-1, -remainder);
+    }
+    if (!result.fitsPrecision(precision)) {
+      throw new NyalaException(
+          ErrorCode.FUNCTION_FAILED,
+          "The result of iceberg_truncate has more than "
+              + precision
+              + " digits. Use a decimal type with a greater precision");
+    }
+  }
+
+  /** Returns the first {@code width} characters of a string. */
+  public static void truncateString(ByteRange value, long width, ByteRange result) {
+    result.set(value.data, value.start, Utf8.offset(value, 0, requirePositive(width)));
+  }
+
+  /** Returns the first {@code width} bytes of a binary value. */
+  public static void truncateBinary(ByteRange value, long width, ByteRange result) {
+    result.set(value.data, value.start, (int) Math.min(value.length, requirePositive(width)));
+  }
+
+  private static long requirePositive(long parameter) {
+    if (parameter <= 0) {
+      throw new NyalaException(
+          ErrorCode.FUNCTION_FAILED,
+          "The second argument of iceberg_bucket and iceberg_truncate must be greater than 0");
+    }
+    return parameter;
+  }
+
+  public static long year(long date) {
+    return CivilCalendar.year(date) - EPOCH_YEAR;
+  }
+
+  public static long year(TimestampHolder time) {
+    return year(day(time));
+  }
+
+  public static long month(long date) {
+    return 12 * year(date) + CivilCalendar.month(date) - 1;
+  }
+
+  public static long month(TimestampHolder time) {
+    return month(day(time));
+  }
+
+  public static long day(long date) {
+    return date;
+  }
+
+  public static long day(TimestampHolder time) {
+    return Math.floorDiv(time.seconds, SECONDS_PER_DAY);
+  }
+
+  public static long hour(TimestampHolder time) {
+    return Math.floorDiv(time.seconds, SECONDS_PER_HOUR);
+  }
+}
