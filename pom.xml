@@ -104,6 +104,7 @@
     <parquet.version>1.18.2</parquet.version>
     <avro.version>1.12.2</avro.version>
     <iceberg.version>1.12.0</iceberg.version>
+    <roaringbitmap.version>1.6.23</roaringbitmap.version>
     <netty.version>4.2.18.Final</netty.version>
     <kerby.version>2.1.1</kerby.version>
     <zookeeper.version>3.9.4</zookeeper.version>
@@ -246,6 +247,9 @@
         <groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version>
         <!-- for the REST catalog only -->
         <exclusions><exclusion><groupId>org.apache.httpcomponents.client5</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>${roaringbitmap.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.hive</groupId><artifactId>hive-storage-api</artifactId><version>${hive.storage-api.version}</version>

@@ -25,7 +25,8 @@
     <!-- iceberg-core may drop classes in any minor version -->
     <disallow pkg="org.apache.iceberg"/>
     <subpackage name="iceberg">
-      <allow pkg="org.apache.iceberg" local-only="true"/>
+      <allow pkg="org.apache.iceberg"/>
+      <subpackage name="rows"><disallow pkg="org.apache.iceberg"/></subpackage>
     </subpackage>
   </subpackage>
   <subpackage name="security">

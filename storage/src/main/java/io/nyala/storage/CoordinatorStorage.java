@@ -22,6 +22,7 @@ import io.nyala.storage.hdfs.TemporaryDirectories;
 import io.nyala.storage.iceberg.IcebergCatalog;
 import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.iceberg.MetastoreCommits;
+import io.nyala.storage.iceberg.write.IcebergWriter;
 import io.nyala.storage.load.SourceFiles;
 import io.nyala.storage.metastore.ConstraintStore;
 import io.nyala.storage.metastore.FunctionStore;
@@ -72,6 +73,7 @@ public final class CoordinatorStorage implements AutoCloseable {
   private final DatabaseEditor databaseEditor;
   private final TableEditor tableEditor;
   private final IcebergCatalog icebergCatalog;
+  private final IcebergWriter icebergWriter;
   private final ConstraintStore constraints;
   private final FunctionStore functions;
   private final MaterializedViewStore materializedViews;
@@ -160,6 +162,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.materializedViews = new MaterializedViewStore(client, catalog.metastore(), editor);
     ParallelCalls parallel = new ParallelCalls(pools.forHost(""), CONCURRENT_COMMIT_CALLS);
     this.statistics = new StatisticsWriter(client, catalog.metastore(), editor, parallel);
+    this.icebergWriter = new IcebergWriter(icebergCatalog, iceberg, hdfs, config, parallel);
     this.splits = new SplitPlanner(config);
     this.compactions =
         new CompactionWorkers(
@@ -247,6 +250,11 @@ public final class CoordinatorStorage implements AutoCloseable {
   /** Returns the catalog through which Iceberg tables are created and changed. */
   public IcebergCatalog icebergCatalog() {
     return icebergCatalog;
+  }
+
+  /** Returns the service through which statements write rows to Iceberg tables. */
+  public IcebergWriter icebergWriter() {
+    return icebergWriter;
   }
 
   public ConstraintStore constraints() {

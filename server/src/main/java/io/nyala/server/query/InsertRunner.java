@@ -13,6 +13,7 @@ import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.server.statement.StatementSession;
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
@@ -45,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Runs the query of a write and stores its rows in a table: lock the table, stage the files,
@@ -129,8 +131,7 @@ final class InsertRunner {
       }
       cancellation.check();
       for (int i = 0; i < writes.size(); i++) {
-        StatementSession session = writes.get(i).request().session();
-        new StatementRights(List.of(staged.get(i).access()), session, clock).run();
+        requireRights(writes.get(i).request(), staged.get(i).access());
       }
       commit.pass();
       writes.forEach(this::inheritTags);
@@ -146,6 +147,11 @@ final class InsertRunner {
       open.abort(); // does nothing after a commit
       writes.forEach(write -> catalog.invalidate(write.target().table()));
     }
+  }
+
+  /** Checks that the user still has the rights with which the rows of a write were read. */
+  void requireRights(WriteSource request, GrantedAccess access) {
+    new StatementRights(List.of(access), request.session(), clock).run();
   }
 
   private StagedWrite begin(List<PlannedWrite> writes, CancellationToken cancellation) {
@@ -179,9 +185,9 @@ final class InsertRunner {
    * Returns the signed decision that tells executors as which user to write; empty if they write as
    * the service.
    */
-  private static Optional<AccessDecision> decision(PlannedWrite write, String staging) {
-    PlannerContext context = write.request().context();
-    String hdfsUser = hdfsUser(write);
+  static Optional<AccessDecision> decision(WriteSource request, TableName table, String staging) {
+    PlannerContext context = request.context();
+    String hdfsUser = request.snapshot().hdfsUser(table);
     return hdfsUser.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -207,6 +213,15 @@ final class InsertRunner {
     TableSnapshot table = write.target().table();
     List<Column> columns = new ArrayList<>(table.columns());
     columns.addAll(write.target().dynamicPartitionColumns());
+    inheritTags(request, table, columns);
+  }
+
+  /**
+   * Adds the tags that the columns of a table inherit from the rows of a write.
+   *
+   * @param columns the columns of the rows, in order
+   */
+  void inheritTags(WriteSource request, TableSnapshot table, List<Column> columns) {
     Map<String, Set<String>> tags =
         LineageTags.missing(
             table.name(),
@@ -235,7 +250,12 @@ final class InsertRunner {
     // the limits are meant for new partitions, and UPDATE and DELETE create none
     int exempt = target.changesRows() ? request.snapshot().partitions(target.table()).size() : 0;
     WriteSpec spec =
-        target.spec(staging, request.settings(), decision(write, staging), keys, exempt);
+        target.spec(
+            staging,
+            request.settings(),
+            decision(request, target.table().name(), staging),
+            keys,
+            exempt);
     PlannedQuery planned =
         plans.write(request.analysis(), spec, request.context(), request.settings(), cancellation);
     GrantedAccess access = QueryDriver.access(request.analysis(), planned);
@@ -253,18 +273,37 @@ final class InsertRunner {
   /** Runs a plan that ends in sinks, and returns their report. */
   SinkReport run(
       PlannedQuery planned, ReadPlan read, WriteSource request, CancellationToken cancellation) {
+    return run(planned, read, request, cancellation, unused -> {});
+  }
+
+  /**
+   * Runs a plan that ends in sinks, and returns their report.
+   *
+   * @param onFailure receives the report of the sinks that had finished when the plan failed
+   */
+  SinkReport run(
+      PlannedQuery planned,
+      ReadPlan read,
+      WriteSource request,
+      CancellationToken cancellation,
+      Consumer<SinkReport> onFailure) {
     List<ByteBuffer> rows = new ArrayList<>();
-    RunReport report =
-        runner.run(
-            planned.plan(),
-            read.splits(),
-            plans
-                .options(request.settings())
-                .hiding(ReadSummary.hiddenNodes(planned, request.analysis().access())),
-            batch -> collect(batch, rows),
-            request.listener(),
-            cancellation);
-    request.listener().log(report.summary());
+    try {
+      RunReport report =
+          runner.run(
+              planned.plan(),
+              read.splits(),
+              plans
+                  .options(request.settings())
+                  .hiding(ReadSummary.hiddenNodes(planned, request.analysis().access())),
+              batch -> collect(batch, rows),
+              request.listener(),
+              cancellation);
+      request.listener().log(report.summary());
+    } catch (RuntimeException e) {
+      onFailure.accept(SinkReportCodec.decode(rows));
+      throw e;
+    }
     return SinkReportCodec.decode(rows);
   }
 

@@ -42,6 +42,7 @@ import io.nyala.spi.security.SecurableObject.ColumnObject;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.SecurableObject.UrlObject;
 import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.write.RowChangeKind;
 import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
 import io.nyala.storage.snapshot.Catalog;
@@ -66,6 +67,7 @@ final class PlannedStatements {
   private final QueryRunner runner;
   private final QueryPlans plans;
   private final InsertRunner insertRunner;
+  private final IcebergInserts icebergInserts;
   private final StatisticsStatements statistics;
   private final MaterializedViews materializedViews;
   private final Clock clock;
@@ -89,6 +91,7 @@ final class PlannedStatements {
     this.runner = runner;
     this.plans = plans;
     this.insertRunner = new InsertRunner(storage, plans, runner, clock);
+    this.icebergInserts = new IcebergInserts(planner, storage, plans, insertRunner);
     this.statistics = new StatisticsStatements(insertRunner, plans, storage);
     this.materializedViews =
         new MaterializedViews(planner, plannerContexts, storage, catalogStatements, insertRunner);
@@ -276,7 +279,20 @@ final class PlannedStatements {
               context.session(),
               scope.listener()));
     }
-    return TableWrites.insert(insertRunner, requests, () -> {});
+    if (!IcebergInserts.areTargets(requests)) {
+      return TableWrites.insert(insertRunner, requests, () -> {});
+    }
+    return inserts.get(0) instanceof RowChange change
+        ? icebergInserts.changeRows(
+            requests.get(0), kindOf(change), plannerContexts.contexts(context, 2).get(1))
+        : icebergInserts.insert(requests, () -> {});
+  }
+
+  private static RowChangeKind kindOf(RowChange change) {
+    if (change instanceof RowChange.Merge) {
+      return RowChangeKind.MERGE;
+    }
+    return change instanceof RowChange.Update ? RowChangeKind.UPDATE : RowChangeKind.DELETE;
   }
 
   /**

@@ -39,6 +39,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -55,8 +56,8 @@ public final class QueryDriver implements StatementExecutor {
   private static final int AUDITED_CHARACTERS = 4_096;
 
   /**
-   * Suffix of the query id if a statement is planned a second time. The second run needs an id of
-   * its own, because executors and commits already know the first one.
+   * Suffix of the query id if a statement is planned again. Each run needs an id of its own,
+   * because executors and commits already know the earlier ones.
    */
   private static final String REPLAN_SUFFIX = "-again";
 
@@ -157,14 +158,16 @@ public final class QueryDriver implements StatementExecutor {
     Map<String, String> settings = session.settings().changed();
     QuerySnapshot snapshot = openSnapshot(session);
     AtomicReference<QuerySnapshot> last = new AtomicReference<>(snapshot);
+    AtomicInteger replans = new AtomicInteger();
     CompiledStatement statement;
     try {
       statement =
           ReplannedStatement.compile(
               () -> compile(text, newScope(session, queryId, text, snapshot, listener)),
               () -> {
-                snapshot.invalidate();
-                snapshot.end();
+                last.get().invalidate();
+                last.get().end();
+                int number = replans.incrementAndGet();
                 QuerySnapshot present = openSnapshot(session);
                 last.set(present);
                 return session.currentDatabase().equals(database)
@@ -172,7 +175,12 @@ public final class QueryDriver implements StatementExecutor {
                     ? Optional.of(
                         compile(
                             text,
-                            newScope(session, queryId + REPLAN_SUFFIX, text, present, listener)))
+                            newScope(
+                                session,
+                                queryId + REPLAN_SUFFIX + (number > 1 ? number : ""),
+                                text,
+                                present,
+                                listener)))
                     : Optional.empty();
               });
     } catch (RuntimeException e) {

@@ -15,6 +15,7 @@ import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.SessionSetting;
 import io.nyala.server.statement.SessionSettings;
 import io.nyala.spi.catalog.PartitionSnapshot;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.session.CancellationToken;
@@ -196,5 +197,16 @@ final class QueryPlans {
             .map(column -> new ResultSchema.ResultColumn(column.label(), column.type(), ""))
             .toList(),
         zone);
+  }
+
+  /** Returns what the scans of one state of a table read. */
+  static List<ScanSpec> scansOf(PlannedQuery planned, TableSnapshot table) {
+    return planned.scans().stream()
+        .filter(
+            scan ->
+                scan.table().name().equals(table.name())
+                    && scan.table().snapshotId() == table.snapshotId())
+        .map(scan -> specification(planned, scan.nodeId()))
+        .toList();
   }
 }

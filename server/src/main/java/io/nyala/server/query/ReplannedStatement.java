@@ -8,15 +8,18 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans and runs a statement a second time if files that it was to read were replaced or removed
- * after it was planned. The second plan is authorized like the first. The statement fails instead
- * if
+ * Plans and runs a statement again if a commit of another writer conflicts with it, or if files
+ * that it was to read were replaced or removed after it was planned. Each plan is authorized like
+ * the first. The statement fails instead if
  *
  * <ul>
  *   <li>the client may have seen a row
@@ -26,6 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplannedStatement implements CompiledStatement {
   private static final Logger LOG = LoggerFactory.getLogger(ReplannedStatement.class);
+
+  private static final long PAUSE_STEP_MILLIS = 100;
 
   private final Supplier<Optional<CompiledStatement>> replan;
   private final AtomicReference<Runnable> rights;
@@ -43,8 +48,8 @@ final class ReplannedStatement implements CompiledStatement {
   }
 
   /**
-   * Compiles a statement that may run twice. If files change during the compilation, compiles it
-   * again.
+   * Compiles a statement that may run several times. If files change during the compilation,
+   * compiles it again.
    */
   static CompiledStatement compile(
       Supplier<CompiledStatement> first, Supplier<Optional<CompiledStatement>> replan) {
@@ -68,25 +73,42 @@ final class ReplannedStatement implements CompiledStatement {
   @Override
   public long run(ResultConsumer consumer, CancellationToken cancellation) {
     TrackingConsumer rows = new TrackingConsumer(consumer);
-    try {
-      return statement.run(rows, cancellation);
-    } catch (NyalaException e) {
-      if (e.code() != ErrorCode.STALE_SNAPSHOT
-          || cancellation.isCancelled()
-          || !statement.mayRunAgain()
-          || !rows.retract()) {
-        throw e;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return statement.run(rows, cancellation);
+      } catch (NyalaException e) {
+        if (e.code() != ErrorCode.STALE_SNAPSHOT
+            || attempt >= statement.maxAttempts()
+            || cancellation.isCancelled()
+            || !statement.mayRunAgain()
+            || !rows.retract()) {
+          throw e;
+        }
+        pause(attempt, cancellation);
+        statement =
+            replan
+                .get()
+                .filter(other -> other.schema().equals(statement.schema()))
+                .orElseThrow(() -> e);
+        LOG.info("Planning a statement again: {}", e.getMessage());
+        rights.set(statement.rights());
       }
-      CompiledStatement again =
-          replan
-              .get()
-              .filter(other -> other.schema().equals(statement.schema()))
-              .orElseThrow(() -> e);
-      LOG.info("Planning a statement again: {}", e.getMessage());
-      rights.set(again.rights());
-      statement = again;
-      return again.run(consumer, cancellation);
     }
+  }
+
+  /**
+   * Waits for a random time that grows with the number of failed attempts, so that conflicting
+   * writers do not begin together again. Does not wait after the first attempt.
+   */
+  private static void pause(int failedAttempts, CancellationToken cancellation) {
+    long millis =
+        ThreadLocalRandom.current().nextLong(1 + PAUSE_STEP_MILLIS * (failedAttempts - 1));
+    CompletableFuture<Void> end =
+        new CompletableFuture<Void>().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+    CancellationToken.Registration registration = cancellation.onCancel(() -> end.complete(null));
+    end.join();
+    registration.close();
+    cancellation.check();
   }
 
   /** Returns a check that does not hold a reference to the plan, so that the plan can be freed. */

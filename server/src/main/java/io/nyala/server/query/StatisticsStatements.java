@@ -140,7 +140,7 @@ final class StatisticsStatements {
    * Returns the query that reads the columns. If there are none, it selects a constant, so that the
    * rows are counted.
    */
-  private static String queryText(TableSnapshot table, List<Column> columns) {
+  static String queryText(TableSnapshot table, List<Column> columns) {
     List<String> selected = new ArrayList<>();
     columns.forEach(column -> selected.add(quote(column.name())));
     table.partitionColumns().forEach(column -> selected.add(quote(column.name())));

@@ -260,6 +260,13 @@ final class TableWrites {
   }
 
   static CompiledStatement statement(StatementRights rights, Action action) {
+    return statement(rights, CompiledStatement.DEFAULT_ATTEMPTS, action);
+  }
+
+  /**
+   * @param maxAttempts see {@link CompiledStatement#maxAttempts}
+   */
+  static CompiledStatement statement(StatementRights rights, int maxAttempts, Action action) {
     CommitPoint commit = new CommitPoint();
     return new CompiledStatement() {
       @Override
@@ -276,6 +283,11 @@ final class TableWrites {
       @Override
       public boolean mayRunAgain() {
         return !commit.isPassed();
+      }
+
+      @Override
+      public int maxAttempts() {
+        return maxAttempts;
       }
 
       @Override

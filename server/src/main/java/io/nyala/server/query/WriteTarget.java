@@ -122,6 +122,7 @@ record WriteTarget(
         overwrites(),
         new StatisticsSpec(columnStatistics, InsertRunner.histogramSize(settings), false),
         decision,
-        keys);
+        keys,
+        Optional.empty());
   }
 }

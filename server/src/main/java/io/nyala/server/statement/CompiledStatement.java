@@ -5,6 +5,9 @@ import java.util.Optional;
 
 /** A statement that is ready to run once. */
 public interface CompiledStatement {
+  /** A statement runs once, and once more if its files have changed. */
+  int DEFAULT_ATTEMPTS = 2;
+
   /**
    * Returns the schema of the result; empty if the statement has no result set. Known before the
    * statement runs.
@@ -37,5 +40,10 @@ public interface CompiledStatement {
    */
   default Runnable rights() {
     return () -> {};
+  }
+
+  /** Returns how often the statement runs at most while {@link #mayRunAgain} is true. */
+  default int maxAttempts() {
+    return DEFAULT_ATTEMPTS;
   }
 }

@@ -119,4 +119,11 @@ public interface CatalogSnapshot {
    * that the user may not see.
    */
   List<String> tableNames(String database);
+
+  /** Returns what a write needs to know about an Iceberg table that {@link #table} has returned. */
+  default IcebergLayout icebergLayout(TableSnapshot table) {
+    throw new NyalaException(
+        ErrorCode.NOT_SUPPORTED,
+        "The Iceberg table " + table.name() + " cannot be written by this statement");
+  }
 }

@@ -157,11 +157,30 @@ public record TableSnapshot(
     if (!isView() && !SystemDatabase.is(name.database())) {
       Set<String> taken = all.stream().map(Column::name).collect(Collectors.toSet());
       for (VirtualColumn virtual : VirtualColumn.values()) {
-        if (!taken.contains(virtual.column().name())) {
+        if (!taken.contains(virtual.column().name()) && (isIceberg() || !virtual.isIcebergOnly())) {
           all.add(virtual.column());
         }
       }
     }
     return all;
+  }
+
+  /**
+   * Checks that no column of the table hides one of the given virtual columns.
+   *
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  public void requireVirtualColumns(List<Column> virtualColumns) {
+    for (Column virtual : virtualColumns) {
+      if (allColumns().stream().anyMatch(column -> column.name().equals(virtual.name()))) {
+        throw new NyalaException(
+            ErrorCode.NOT_SUPPORTED,
+            "The rows of "
+                + name
+                + " cannot be changed, because its column "
+                + virtual.name()
+                + " hides the virtual column of that name. Rename the column");
+      }
+    }
   }
 }

@@ -20,7 +20,17 @@ public enum VirtualColumn {
   /** Identifies a row of a transactional table; NULL in other tables. */
   ROW__ID,
   /** Always false, because deleted rows are never returned. */
-  ROW__IS__DELETED;
+  ROW__IS__DELETED,
+  /** Iceberg tables only: the path of the row's data file, as the manifest spells it. */
+  FILE__PATH,
+  /** Iceberg tables only: the number of the row in its data file, counted from 0. */
+  ROW__POSITION,
+  /**
+   * Iceberg tables only: an id that the row keeps when it is updated; NULL before format version 3.
+   */
+  ROW__LINEAGE__ID,
+  /** Iceberg tables only: the commit that last changed the row; NULL before format version 3. */
+  LAST__UPDATED__SEQUENCE__NUMBER;
 
   private static final DataType ROW_ID_TYPE =
       new StructType(
@@ -32,8 +42,12 @@ public enum VirtualColumn {
   public Column column() {
     DataType type =
         switch (this) {
-          case INPUT__FILE__NAME -> DataType.STRING;
-          case BLOCK__OFFSET__INSIDE__FILE -> DataType.BIGINT;
+          case INPUT__FILE__NAME, FILE__PATH -> DataType.STRING;
+          case BLOCK__OFFSET__INSIDE__FILE,
+              ROW__POSITION,
+              ROW__LINEAGE__ID,
+              LAST__UPDATED__SEQUENCE__NUMBER ->
+              DataType.BIGINT;
           case ROW__ID -> ROW_ID_TYPE;
           case ROW__IS__DELETED -> DataType.BOOLEAN;
         };
@@ -57,5 +71,16 @@ public enum VirtualColumn {
       case TEXT, CSV, JSON -> true;
       case ORC, PARQUET, AVRO, SEQUENCE, RCFILE, UNSUPPORTED -> false;
     };
+  }
+
+  public boolean isIcebergOnly() {
+    return this == FILE__PATH || dependsOnRowPosition();
+  }
+
+  /** Returns whether the value is computed from the position of a row in an Iceberg data file. */
+  public boolean dependsOnRowPosition() {
+    return this == ROW__POSITION
+        || this == ROW__LINEAGE__ID
+        || this == LAST__UPDATED__SEQUENCE__NUMBER;
   }
 }

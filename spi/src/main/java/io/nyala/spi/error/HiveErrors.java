@@ -176,4 +176,13 @@ public final class HiveErrors {
   private static NyalaException withCause(NyalaException error, Throwable cause) {
     return new NyalaException(error.code(), String.valueOf(error.getMessage()), cause);
   }
+
+  /** Returns the error for a row of a MERGE target that several source rows match. */
+  public static NyalaException mergeCardinality(String table) {
+    return new NyalaException(
+        ErrorCode.MERGE_CARDINALITY,
+        "Cardinality Violation in Merge statement: several source rows match the same row of "
+            + table
+            + ". Remove the duplicates from the source, or make the ON condition stricter");
+  }
 }

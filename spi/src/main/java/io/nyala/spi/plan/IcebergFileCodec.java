@@ -40,6 +40,12 @@ final class IcebergFileCodec {
           ExpressionCodec.writeLiteral(w, constant.getValue());
         });
     out.writeList(file.deletes(), IcebergFileCodec::writeDelete);
+    out.writeOptional(
+        file.lineage(),
+        (w, lineage) -> {
+          w.writeSigned(lineage.firstRowId());
+          w.writeSigned(lineage.sequenceNumber());
+        });
   }
 
   static IcebergFile read(WireReader in) {
@@ -48,7 +54,8 @@ final class IcebergFileCodec {
         in.readList(IcebergFileCodec::readField),
         in.readBoolean(),
         readConstants(in),
-        in.readList(IcebergFileCodec::readDelete));
+        in.readList(IcebergFileCodec::readDelete),
+        in.readOptional(r -> new IcebergFile.Lineage(r.readSigned(), r.readSigned())));
   }
 
   private static Map<Integer, Literal> readConstants(WireReader in) {

@@ -12,11 +12,12 @@ import java.util.List;
 
 /**
  * Encodes and decodes the rows that {@link PlanNode.TableWrite} produces. Each row describes one
- * written file or the statistics of one partition.
+ * written file, the statistics of one partition, or one record for the commit to an Iceberg table.
  */
 public final class SinkReportCodec {
   private static final int FILE = 0;
   private static final int STATISTICS = 1;
+  private static final int ICEBERG_RECORD = 2;
 
   private SinkReportCodec() {}
 
@@ -42,6 +43,11 @@ public final class SinkReportCodec {
       out.writeBytes(statistics.columns().toByteArray());
       rows.add(out.toByteArray());
     }
+    for (ByteString record : report.icebergRecords()) {
+      WireWriter out = beginRow(ICEBERG_RECORD);
+      out.writeBytes(record.toByteArray());
+      rows.add(out.toByteArray());
+    }
     return rows;
   }
 
@@ -59,6 +65,7 @@ public final class SinkReportCodec {
    */
   public static SinkReport decode(List<ByteBuffer> rows) {
     List<WrittenFile> files = new ArrayList<>();
+    List<ByteString> icebergRecords = new ArrayList<>();
     List<GatheredStatistics> statistics = new ArrayList<>();
     for (ByteBuffer row : rows) {
       WireReader in = new WireReader(row);
@@ -73,11 +80,12 @@ public final class SinkReportCodec {
                     in.readStrings(),
                     in.readSigned(),
                     new ByteString(in.readBytes())));
+        case ICEBERG_RECORD -> icebergRecords.add(new ByteString(in.readBytes()));
         default -> throw WireReader.malformed("unknown kind of sink report " + kind);
       }
       in.requireEnd();
     }
-    return new SinkReport(files, statistics);
+    return new SinkReport(files, statistics, icebergRecords);
   }
 
   private static WrittenFile readFile(WireReader in) {

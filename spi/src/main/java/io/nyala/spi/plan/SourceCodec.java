@@ -6,6 +6,7 @@ import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.security.AccessDecision;
 import io.nyala.spi.source.FileReference;
+import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.KeyedWrite;
 import io.nyala.spi.source.ReadParts;
 import io.nyala.spi.source.RowVersions;
@@ -241,6 +242,33 @@ final class SourceCodec {
     out.writeBoolean(write.statistics().withoutFiles());
     out.writeOptional(write.decision(), SourceCodec::writeDecision);
     out.writeOptional(write.keyed(), SourceCodec::writeKeyed);
+    out.writeOptional(write.iceberg(), SourceCodec::writeIcebergWrite);
+  }
+
+  private static void writeIcebergWrite(WireWriter out, IcebergWrite write) {
+    out.writeString(write.schemaJson());
+    out.writeString(write.partitionSpecJson());
+    out.writeList(
+        write.partitionFunctions(),
+        (to, function) -> {
+          to.writeSigned(function.column());
+          to.writeString(function.name());
+          to.writeSigned(function.size());
+        });
+    out.writeEnum(write.rows());
+    out.writeSigned(write.targetFileBytes());
+  }
+
+  private static IcebergWrite readIcebergWrite(WireReader in) {
+    return new IcebergWrite(
+        in.readString(),
+        in.readString(),
+        in.readList(
+            from ->
+                new IcebergWrite.PartitionFunction(
+                    from.readSignedInt(), from.readString(), from.readSignedInt())),
+        in.readEnum(IcebergWrite.Rows.values()),
+        in.readSigned());
   }
 
   private static void writeKeyed(WireWriter out, KeyedWrite keyed) {
@@ -269,6 +297,7 @@ final class SourceCodec {
         in.readBoolean(),
         new StatisticsSpec(in.readBoolean(), in.readSize(), in.readBoolean()),
         in.readOptional(SourceCodec::readDecision),
-        in.readOptional(SourceCodec::readKeyed));
+        in.readOptional(SourceCodec::readKeyed),
+        in.readOptional(SourceCodec::readIcebergWrite));
   }
 }

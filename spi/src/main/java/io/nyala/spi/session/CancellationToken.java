@@ -93,6 +93,13 @@ public final class CancellationToken {
     }
   }
 
+  /** Undoes {@link #preventCancellation}, after a commit has failed without changing anything. */
+  public void allowCancellation() {
+    synchronized (lock) {
+      cancellationPrevented = false;
+    }
+  }
+
   public boolean isCancelled() {
     return reason != null;
   }

@@ -5,6 +5,7 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The information that a reader needs to turn a data file of an Iceberg table into the rows of one
@@ -17,18 +18,27 @@ import java.util.Map;
  * @param constants constant values, keyed by field id, for columns that the file does not contain;
  *     missing columns without an entry are NULL
  * @param deletes the delete files that apply to this file
+ * @param lineage present if the rows of the file have ids, as in format version 3
  */
 public record IcebergFile(
     String recordedPath,
     List<FieldId> columns,
     boolean hasNameMapping,
     Map<Integer, Literal> constants,
-    List<Delete> deletes) {
+    List<Delete> deletes,
+    Optional<Lineage> lineage) {
   public IcebergFile {
     columns = List.copyOf(columns);
     constants = Map.copyOf(constants);
     deletes = List.copyOf(deletes);
   }
+
+  /**
+   * The values that rows inherit if the file does not store their lineage.
+   *
+   * @param firstRowId the id of the file's first row; the other rows are numbered from it
+   */
+  public record Lineage(long firstRowId, long sequenceNumber) {}
 
   /** A file that lists deleted rows. */
   public sealed interface Delete {

@@ -41,6 +41,15 @@ public record ScanColumn(String name, DataType type, Origin origin, int ordinal,
    * for all rows of a file.
    */
   public boolean isRead() {
-    return isStored() || is(VirtualColumn.BLOCK__OFFSET__INSIDE__FILE);
+    return isStored() || is(VirtualColumn.BLOCK__OFFSET__INSIDE__FILE) || dependsOnRowPosition();
+  }
+
+  /**
+   * Returns whether this is a virtual column for which {@link VirtualColumn#dependsOnRowPosition}
+   * holds.
+   */
+  public boolean dependsOnRowPosition() {
+    return origin == Origin.VIRTUAL
+        && VirtualColumn.of(name).filter(VirtualColumn::dependsOnRowPosition).isPresent();
   }
 }

@@ -25,6 +25,8 @@ import java.util.Optional;
  * @param decision signed access decision with the HDFS user that writes the files; if it is absent,
  *     the service user writes them
  * @param keyed present if the table is a full ACID table
+ * @param iceberg present if the table is an Iceberg table. Its files are written directly below
+ *     {@code stagingLocation}, which is the table's data directory
  */
 public record WriteSpec(
     TableName table,
@@ -40,7 +42,8 @@ public record WriteSpec(
     boolean overwrite,
     StatisticsSpec statistics,
     Optional<AccessDecision> decision,
-    Optional<KeyedWrite> keyed) {
+    Optional<KeyedWrite> keyed,
+    Optional<IcebergWrite> iceberg) {
   public WriteSpec {
     columns = List.copyOf(columns);
     dynamicPartitionColumns = List.copyOf(dynamicPartitionColumns);
@@ -76,6 +79,7 @@ public record WriteSpec(
         overwrite,
         statistics,
         decision,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -133,6 +137,7 @@ public record WriteSpec(
         statistics,
         decision,
         keyed.map(
-            keys -> new KeyedWrite(keys.writeId(), keys.statement(), keys.changesRows(), task)));
+            keys -> new KeyedWrite(keys.writeId(), keys.statement(), keys.changesRows(), task)),
+        iceberg);
   }
 }

@@ -23,6 +23,7 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,24 +48,32 @@ public final class AvroFileWriter implements FileWriter {
   private ByteBuffer rowBuffer = ByteBuffer.wrap(row.array());
   private long rows;
 
-  private AvroFileWriter(FileSystem fileSystem, WriteSpec write, Path path) throws IOException {
+  /**
+   * @param icebergSchema null unless the file belongs to an Iceberg table
+   */
+  private AvroFileWriter(
+      FileSystem fileSystem, WriteSpec write, Path path, @Nullable Schema icebergSchema)
+      throws IOException {
+    boolean isIceberg = icebergSchema != null;
     Map<String, String> properties =
         write.storage().withTableParameters(write.tableParameters()).serdeProperties();
-    Schema schema = WrittenSchema.of(write.table(), write.columns(), properties);
+    Schema schema =
+        isIceberg ? icebergSchema : WrittenSchema.of(write.table(), write.columns(), properties);
     List<String> names = write.columns().stream().map(Column::name).toList();
     this.fields = new ValueEncoder[schema.getFields().size()];
     this.columnOfField = new int[fields.length];
     for (Schema.Field field : schema.getFields()) {
-      int column = names.indexOf(field.name().toLowerCase(Locale.ROOT));
+      int column = isIceberg ? field.pos() : names.indexOf(field.name().toLowerCase(Locale.ROOT));
       Column source =
           column >= 0 ? write.columns().get(column) : partitionField(write, schema, field);
       columnOfField[field.pos()] = column;
       fields[field.pos()] =
-          new ValueEncoder(write.table() + "." + source.name(), field.schema(), source.type(), row);
+          new ValueEncoder(
+              write.table() + "." + source.name(), field.schema(), source.type(), row, isIceberg);
     }
     blocks.setCodec(codec(properties));
     blocks.setMeta(AvroReader.WRITER_ZONE, "UTC");
-    blocks.setMeta(AvroReader.WRITER_PROLEPTIC, "false");
+    blocks.setMeta(AvroReader.WRITER_PROLEPTIC, Boolean.toString(isIceberg));
     blocks.setMeta("writer.zone.conversion.legacy", "false");
     this.file = fileSystem.create(path, false);
     try {
@@ -82,7 +91,17 @@ public final class AvroFileWriter implements FileWriter {
    */
   public static AvroFileWriter create(FileSystem fileSystem, WriteSpec write, Path path)
       throws IOException {
-    return new AvroFileWriter(fileSystem, write, path);
+    return new AvroFileWriter(fileSystem, write, path, null);
+  }
+
+  /**
+   * Creates a file of an Iceberg table.
+   *
+   * @param schema has a field for each column of {@code write}, in the same order
+   */
+  public static AvroFileWriter createForIceberg(
+      FileSystem fileSystem, WriteSpec write, Path path, Schema schema) throws IOException {
+    return new AvroFileWriter(fileSystem, write, path, schema);
   }
 
   private static Column partitionField(WriteSpec write, Schema schema, Schema.Field field) {
@@ -159,6 +178,11 @@ public final class AvroFileWriter implements FileWriter {
   @Override
   public long rows() {
     return rows;
+  }
+
+  @Override
+  public long writtenBytes() {
+    return file.getPos();
   }
 
   @Override

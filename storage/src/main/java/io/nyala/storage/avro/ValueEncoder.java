@@ -14,6 +14,7 @@ import io.nyala.spi.vector.RangeVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.spi.vector.Vector;
 import io.nyala.storage.format.FileBytes;
+import io.nyala.storage.format.IcebergField;
 import io.nyala.storage.format.RowColumn;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.apache.hadoop.hive.common.type.CalendarUtils;
 /**
  * Encodes the values of one column, or of one part of a nested column, in Avro's binary encoding.
  * Like Hive, it writes dates before 1582 in the Julian calendar, and timestamps as milliseconds.
+ * For Iceberg tables it uses the Gregorian calendar, and the time unit of the schema.
  */
 final class ValueEncoder {
   /** Names the column in error messages. */
@@ -35,6 +37,8 @@ final class ValueEncoder {
   private final Schema.Type avroType;
   private final TypeKind kind;
   private final FileBytes out;
+  private final boolean isIceberg;
+  private final boolean hasNanoseconds;
 
   /** Encoders of elements, map values, fields, or the branches of a union other than NULL. */
   private final ValueEncoder[] parts;
@@ -52,7 +56,9 @@ final class ValueEncoder {
    *
    * @param schema must be derived from the type, or the type from it
    */
-  ValueEncoder(String columnPath, Schema schema, DataType type, FileBytes out) {
+  ValueEncoder(String columnPath, Schema schema, DataType type, FileBytes out, boolean isIceberg) {
+    this.isIceberg = isIceberg;
+    this.hasNanoseconds = "timestamp-nanos".equals(schema.getProp("logicalType"));
     this.columnPath = columnPath;
     this.schema = schema;
     this.avroType = schema.getType();
@@ -77,17 +83,27 @@ final class ValueEncoder {
       case UNION -> {
         for (int branch : branches) {
           DataType member = type instanceof UnionType u ? u.members().get(all.size()) : type;
-          all.add(new ValueEncoder(columnPath, schema.getTypes().get(branch), member, out));
+          all.add(
+              new ValueEncoder(columnPath, schema.getTypes().get(branch), member, out, isIceberg));
         }
       }
-      case ARRAY ->
-          all.add(new ValueEncoder(columnPath, schema.getElementType(), children.get(0), out));
+      case ARRAY -> {
+        for (DataType child : children) {
+          // Iceberg stores a map whose keys are not strings as an array of key-value records
+          Schema element = schema.getElementType();
+          Schema part =
+              kind == TypeKind.MAP ? element.getFields().get(all.size()).schema() : element;
+          all.add(new ValueEncoder(columnPath, part, child, out, isIceberg));
+        }
+      }
       case MAP ->
-          all.add(new ValueEncoder(columnPath, schema.getValueType(), children.get(1), out));
+          all.add(
+              new ValueEncoder(columnPath, schema.getValueType(), children.get(1), out, isIceberg));
       case RECORD -> {
         for (Schema.Field field : schema.getFields()) {
           String inner = columnPath + "." + field.name();
-          all.add(new ValueEncoder(inner, field.schema(), children.get(field.pos()), out));
+          all.add(
+              new ValueEncoder(inner, field.schema(), children.get(field.pos()), out, isIceberg));
         }
       }
       default -> {
@@ -127,7 +143,13 @@ final class ValueEncoder {
           writeBytes((BytesVector) values, position);
         }
       }
-      case FIXED -> writeFixed((BytesVector) values, position);
+      case FIXED -> {
+        if (kind == TypeKind.DECIMAL) {
+          writeDecimal(values, position);
+        } else {
+          writeFixed((BytesVector) values, position);
+        }
+      }
       case ENUM -> writeEnumSymbol((BytesVector) values, position);
       case ARRAY, MAP -> writeArrayOrMap((RangeVector) values, position);
       case RECORD -> {
@@ -171,13 +193,17 @@ final class ValueEncoder {
 
   private long toAvroInteger(FlatVector values, int position) {
     if (values instanceof TimestampVector times) {
+      if (isIceberg) {
+        return IcebergField.timeUnits(
+            times.seconds()[position], times.nanos()[position], hasNanoseconds);
+      }
       long millis = times.seconds()[position] * 1_000 + times.nanos()[position] / 1_000_000;
       return millis < CalendarUtils.SWITCHOVER_MILLIS
           ? CalendarUtils.convertTimeToHybrid(millis)
           : millis;
     }
     long value = ((LongVector) values).values()[position];
-    return kind == TypeKind.DATE && value < CalendarUtils.SWITCHOVER_DAYS
+    return kind == TypeKind.DATE && !isIceberg && value < CalendarUtils.SWITCHOVER_DAYS
         ? CalendarUtils.convertDateToHybrid((int) value)
         : value;
   }
@@ -201,6 +227,10 @@ final class ValueEncoder {
     } else {
       low = ((LongVector) values).values()[position];
       high = low >> 63;
+    }
+    if (avroType == Schema.Type.FIXED) {
+      out.writeNumber(high, low, schema.getFixedSize());
+      return;
     }
     int length = FileBytes.twosComplementLength(high, low);
     writeZigzag(length);
@@ -242,8 +272,10 @@ final class ValueEncoder {
     for (int i = start; i < start + count; i++) {
       if (avroType == Schema.Type.MAP) {
         writeMapKey(children.get(0), i);
+      } else if (kind == TypeKind.MAP) {
+        parts[0].writePart(children.get(0), i);
       }
-      parts[0].writePart(children.get(children.size() - 1), i);
+      parts[parts.length - 1].writePart(children.get(children.size() - 1), i);
     }
     writeZigzag(0);
   }

@@ -21,6 +21,13 @@ public interface FileWriter {
 
   long rows();
 
+  /**
+   * Returns the number of bytes that have reached the file, or 0 if the writer does not count them.
+   */
+  default long writtenBytes() {
+    return 0;
+  }
+
   /** Completes the file and returns its length. */
   long finish() throws IOException;
 

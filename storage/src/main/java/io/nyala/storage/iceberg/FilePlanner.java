@@ -20,8 +20,10 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.iceberg.BaseTable;
@@ -36,6 +38,7 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.StaticTableOperations;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.expressions.Expression;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.mapping.NameMapping;
@@ -77,8 +80,8 @@ final class FilePlanner {
     this.mapping = text == null ? null : NameMappingParser.fromJson(text);
   }
 
-  List<ScannedFile> plan(Executor executor) throws IOException {
-    List<FileScanTask> tasks = tasks(executor);
+  /** Returns what executors need to read the given files, ordered by path. */
+  List<ScannedFile> describe(List<FileScanTask> tasks) {
     Map<String, String> paths = new HashMap<>();
     Map<String, Long> lengths = new HashMap<>();
     for (FileScanTask task : tasks) {
@@ -104,22 +107,37 @@ final class FilePlanner {
           new ScannedFile(
               found.get(paths.get(recorded)),
               format(task.file()),
-              new IcebergFile(recorded, columns, mapping != null, constants(task), applied)));
+              new IcebergFile(
+                  recorded,
+                  columns,
+                  mapping != null,
+                  constants(task),
+                  applied,
+                  lineage(task.file()))));
     }
     files.sort(Comparator.comparing(file -> file.file().path()));
     return List.copyOf(files);
   }
 
-  private List<FileScanTask> tasks(Executor executor) throws IOException {
+  private static Optional<IcebergFile.Lineage> lineage(ContentFile<?> file) {
+    return Optional.ofNullable(file.firstRowId())
+        .map(firstRowId -> new IcebergFile.Lineage(firstRowId, file.dataSequenceNumber()));
+  }
+
+  /** Returns the data files that may have rows for a filter, each with its delete files. */
+  static List<FileScanTask> tasks(
+      IcebergSnapshot snapshot, Expression filter, HdfsAccess hdfs, ExecutorService threads)
+      throws IOException {
+    TablePlaces places = snapshot.source().places();
     List<FileScanTask> tasks = new ArrayList<>();
     long count = 0;
     try (CloseableIterable<FileScanTask> planned =
         new ChosenState(snapshot, new MetadataFiles(hdfs, places))
             .newScan()
-            .filter(ManifestConditions.of(scan, snapshot.schema()))
+            .filter(filter)
             // else the bounds of a delete file's other columns could exclude it
             .ignoreResiduals()
-            .planWith(new BorrowedThreads(executor))
+            .planWith(threads)
             .planFiles()) {
       for (FileScanTask task : planned) {
         tasks.add(task);
@@ -263,7 +281,7 @@ final class FilePlanner {
   }
 
   /** Lends the coordinator's threads to the library, which otherwise starts a pool of its own. */
-  private static final class BorrowedThreads extends AbstractExecutorService {
+  static final class BorrowedThreads extends AbstractExecutorService {
     private final Executor executor;
 
     BorrowedThreads(Executor executor) {

@@ -1,6 +1,8 @@
 package io.nyala.storage.iceberg;
 
 import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.IcebergLayout;
+import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.TableName;
 import io.nyala.spi.catalog.TableStatistics;
 import io.nyala.spi.catalog.TableVersion;
@@ -8,6 +10,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.iceberg.IcebergTables.MetadataKey;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -134,16 +137,29 @@ public final class IcebergSnapshot {
         : OptionalLong.empty();
   }
 
+  /** Returns what the analysis of a write depends on. */
+  public IcebergLayout layout() {
+    return new IcebergLayout(
+        WriteRules.partitioning(metadata.spec(), schema), metadata.formatVersion() >= 3);
+  }
+
+  /** Returns the given rules, extended by the columns' write defaults of format version 3. */
+  public InsertRules withWriteDefaults(InsertRules rules) {
+    Map<String, String> defaults = new HashMap<>(rules.defaults());
+    defaults.putAll(WriteRules.defaults(schema));
+    return new InsertRules(rules.notNull(), defaults, rules.checks());
+  }
+
   MetadataKey source() {
     return source;
   }
 
-  TableMetadata metadata() {
+  public TableMetadata metadata() {
     return metadata;
   }
 
   /** Returns null if nothing was ever written to the table. */
-  @Nullable Snapshot snapshot() {
+  public @Nullable Snapshot snapshot() {
     return snapshot;
   }
 

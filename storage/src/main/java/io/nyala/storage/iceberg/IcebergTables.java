@@ -18,12 +18,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.zip.GZIPInputStream;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableMetadataParser.Codec;
+import org.apache.iceberg.expressions.Expressions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,16 +200,54 @@ public final class IcebergTables {
             scan.pushed());
     List<ScannedFile> files = scans.get(key);
     if (files == null) {
-      try {
-        files = new FilePlanner(snapshot, scan, hdfs.as(source.user()), statuses).plan(executor);
-      } catch (IOException | RuntimeException e) {
-        throw IcebergErrors.of(source.places().table(), "the manifests", e);
-      }
+      files = describe(snapshot, scan, tasks(snapshot, filterOf(snapshot, List.of(scan))));
       if (source.user().isEmpty()) {
         scans.put(key, files, weight(files));
       }
     }
     return files;
+  }
+
+  /** Returns a filter that is true for every row that one of the scans returns. */
+  public static org.apache.iceberg.expressions.Expression filterOf(
+      IcebergSnapshot snapshot, List<ScanSpec> scans) {
+    return scans.stream()
+        .map(scan -> ManifestConditions.of(scan, snapshot.schema()))
+        .reduce(Expressions::or)
+        .orElse(Expressions.alwaysTrue());
+  }
+
+  /**
+   * Reads the manifests, and returns the data files that may have rows for a filter. Not cached.
+   */
+  public List<FileScanTask> tasks(
+      IcebergSnapshot snapshot, org.apache.iceberg.expressions.Expression filter) {
+    try {
+      return FilePlanner.tasks(
+          snapshot, filter, hdfs.as(snapshot.source().user()), manifestThreads());
+    } catch (IOException | RuntimeException e) {
+      throw IcebergErrors.of(snapshot.source().places().table(), "the manifests", e);
+    }
+  }
+
+  /**
+   * Returns what executors need to read the given data files.
+   *
+   * @throws NyalaException ACCESS_DENIED if a file is outside of the table's directories
+   */
+  public List<ScannedFile> describe(
+      IcebergSnapshot snapshot, ScanSpec scan, List<FileScanTask> tasks) {
+    try {
+      return new FilePlanner(snapshot, scan, hdfs.as(snapshot.source().user()), statuses)
+          .describe(tasks);
+    } catch (RuntimeException e) {
+      throw IcebergErrors.of(snapshot.source().places().table(), "the manifests", e);
+    }
+  }
+
+  /** Returns the threads on which Iceberg's library reads manifests. They must not be shut down. */
+  public ExecutorService manifestThreads() {
+    return new FilePlanner.BorrowedThreads(executor);
   }
 
   private static long weight(List<ScannedFile> files) {

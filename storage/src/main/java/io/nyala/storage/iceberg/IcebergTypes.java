@@ -26,7 +26,7 @@ import org.apache.iceberg.util.ByteBuffers;
 import org.jspecify.annotations.Nullable;
 
 /** Translates Iceberg's types and values into those of SQL. */
-final class IcebergTypes {
+public final class IcebergTypes {
   private static final long MICROS = 1_000_000L;
   private static final long NANOS = 1_000_000_000L;
 
@@ -37,7 +37,7 @@ final class IcebergTypes {
    *
    * @throws IllegalArgumentException if two names differ only in case
    */
-  static List<Column> columns(Schema schema) {
+  public static List<Column> columns(Schema schema) {
     List<Column> columns = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (NestedField field : schema.columns()) {
@@ -55,7 +55,7 @@ final class IcebergTypes {
   }
 
   /** Returns the SQL type; an {@link UnsupportedType} if the type or a part of it has none. */
-  static DataType of(Type type) {
+  public static DataType of(Type type) {
     try {
       return switch (type.typeId()) {
         case BOOLEAN -> DataType.BOOLEAN;
@@ -118,7 +118,8 @@ final class IcebergTypes {
         parts(field).stream().map(part -> id(part, mapping)).toList());
   }
 
-  static List<NestedField> parts(NestedField field) {
+  /** Returns the fields of a struct, the element of a list, or the key and value of a map. */
+  public static List<NestedField> parts(NestedField field) {
     return field.type().isNestedType() ? field.type().asNestedType().fields() : List.of();
   }
 

@@ -2,7 +2,11 @@ package io.nyala.storage.iceberg;
 
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.source.IcebergFile;
+import io.nyala.spi.source.ScanColumn;
+import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.partition.DataFile;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A data file that a scan of an Iceberg table must read. */
 public record ScannedFile(DataFile file, StorageFormat.Kind format, IcebergFile rows) {
@@ -10,8 +14,25 @@ public record ScannedFile(DataFile file, StorageFormat.Kind format, IcebergFile 
    * Returns whether the file may be read in several splits. A reader that begins in the middle of
    * an Avro file does not know the numbers of its rows.
    */
-  public boolean isSplittable() {
+  public boolean isSplittable(ScanSpec scan) {
     return format != StorageFormat.Kind.AVRO
-        || rows.deletes().stream().allMatch(IcebergFile.EqualityDeletes.class::isInstance);
+        || (rows.deletes().stream().allMatch(IcebergFile.EqualityDeletes.class::isInstance)
+            && scan.output().stream().noneMatch(ScanColumn::dependsOnRowPosition));
+  }
+
+  /** Returns this file with one more delete file. */
+  public ScannedFile with(IcebergFile.Delete delete) {
+    List<IcebergFile.Delete> deletes = new ArrayList<>(rows.deletes());
+    deletes.add(delete);
+    return new ScannedFile(
+        file,
+        format,
+        new IcebergFile(
+            rows.recordedPath(),
+            rows.columns(),
+            rows.hasNameMapping(),
+            rows.constants(),
+            deletes,
+            rows.lineage()));
   }
 }

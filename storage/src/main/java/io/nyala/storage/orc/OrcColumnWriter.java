@@ -9,6 +9,7 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.RangeVector;
 import io.nyala.spi.vector.TimestampVector;
 import io.nyala.storage.format.DecimalHalves;
+import io.nyala.storage.format.IcebergField;
 import io.nyala.storage.format.RowColumn;
 import java.util.List;
 import org.apache.hadoop.hive.ql.exec.vector.BytesColumnVector;
@@ -32,15 +33,34 @@ import org.apache.hadoop.hive.ql.exec.vector.UnionColumnVector;
  * second later, in Hive as here: ORC's encoding has no negative zero.
  */
 final class OrcColumnWriter {
+  private static final int NANOS_PER_MICRO = 1_000;
   private static final int NANOS_PER_MILLI = 1_000_000;
 
   private final DataType type;
   private final List<OrcColumnWriter> children;
   private final DecimalHalves halves = new DecimalHalves();
 
+  /** Whether the vectors are marked as proleptic Gregorian. The file must have the same mark. */
+  private final boolean isMarkedProleptic;
+
+  private final boolean dropsNanoseconds;
+
   OrcColumnWriter(DataType type) {
     this.type = type;
     this.children = type.children().stream().map(OrcColumnWriter::new).toList();
+    this.isMarkedProleptic = true;
+    this.dropsNanoseconds = false;
+  }
+
+  /**
+   * Creates a writer for a column of an Iceberg table. Iceberg stores Gregorian dates without
+   * marking them as such; its readers would convert the dates of a marked file.
+   */
+  OrcColumnWriter(IcebergField field) {
+    this.type = field.type();
+    this.children = field.children().stream().map(OrcColumnWriter::new).toList();
+    this.isMarkedProleptic = false;
+    this.dropsNanoseconds = !field.hasNanoseconds();
   }
 
   /** Copies the rows {@code rows[from…from+size)} to the positions 0 to size - 1. */
@@ -132,12 +152,11 @@ final class OrcColumnWriter {
     }
   }
 
-  private static void copyLongs(
-      RowColumn input, int[] rows, int from, int size, ColumnVector target) {
+  private void copyLongs(RowColumn input, int[] rows, int from, int size, ColumnVector target) {
     long[] values = ((LongVector) input.values()).values();
     long[] out = ((LongColumnVector) target).vector;
     if (target instanceof DateColumnVector dates) {
-      dates.changeCalendar(true, false);
+      dates.changeCalendar(isMarkedProleptic, false);
     }
     for (int i = 0; i < size; i++) {
       out[i] = values[input.position(rows[from + i])];
@@ -156,16 +175,16 @@ final class OrcColumnWriter {
     }
   }
 
-  private static void copyTimestamps(
+  private void copyTimestamps(
       RowColumn input, int[] rows, int from, int size, TimestampColumnVector target) {
     TimestampVector values = (TimestampVector) input.values();
     target.setIsUTC(true);
-    target.changeCalendar(true, false);
+    target.changeCalendar(isMarkedProleptic, false);
     for (int i = 0; i < size; i++) {
       int position = input.position(rows[from + i]);
       int nanos = values.nanos()[position];
       target.time[i] = values.seconds()[position] * 1_000 + nanos / NANOS_PER_MILLI;
-      target.nanos[i] = nanos;
+      target.nanos[i] = dropsNanoseconds ? nanos - nanos % NANOS_PER_MICRO : nanos;
     }
   }
 

@@ -6,8 +6,10 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.IcebergField;
 import io.nyala.storage.format.RowColumn;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.TreeSet;
@@ -28,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one ORC file with Hive's schema. Table properties such as {@code orc.compress} are
- * applied.
+ * Writes one ORC file with Hive's or Iceberg's schema. Table properties such as {@code
+ * orc.compress} are applied.
  */
 public final class OrcFileWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(OrcFileWriter.class);
@@ -94,8 +96,38 @@ public final class OrcFileWriter implements FileWriter {
       Path path,
       @Nullable OrcEvents events)
       throws IOException {
+    return create(fileSystem, hadoop, config, write, path, events, List.of());
+  }
+
+  /**
+   * Creates a file of an Iceberg table.
+   *
+   * @param fields parallel to the columns of {@code write}
+   */
+  public static OrcFileWriter createForIceberg(
+      FileSystem fileSystem,
+      Configuration hadoop,
+      StorageConfig config,
+      WriteSpec write,
+      Path path,
+      List<IcebergField> fields)
+      throws IOException {
+    return create(fileSystem, hadoop, config, write, path, null, fields);
+  }
+
+  private static OrcFileWriter create(
+      FileSystem fileSystem,
+      Configuration hadoop,
+      StorageConfig config,
+      WriteSpec write,
+      Path path,
+      @Nullable OrcEvents events,
+      List<IcebergField> icebergFields)
+      throws IOException {
     requireWritable(write);
-    TypeDescription table = OrcSchemas.table(write.columns());
+    boolean isIceberg = !icebergFields.isEmpty();
+    TypeDescription table =
+        isIceberg ? OrcSchemas.icebergStruct(icebergFields) : OrcSchemas.table(write.columns());
     TypeDescription schema = events == null ? table : SchemaEvolution.createEventSchema(table);
     Properties properties = new Properties();
     write
@@ -111,7 +143,7 @@ public final class OrcFileWriter implements FileWriter {
             .memory(memory)
             .callback(events)
             .useUTCTimestamp(true)
-            .setProlepticGregorian(true);
+            .setProlepticGregorian(!isIceberg);
     if (!properties.containsKey("orc.compress")) {
       options.compress(
           CompressionKind.valueOf(config.write().orcCompression().toUpperCase(Locale.ROOT)));
@@ -126,7 +158,10 @@ public final class OrcFileWriter implements FileWriter {
         schema.createRowBatch(TypeDescription.RowBatchVersion.USE_DECIMAL64, BATCH_ROWS);
     OrcColumnWriter[] columns = new OrcColumnWriter[write.columns().size()];
     for (int i = 0; i < columns.length; i++) {
-      columns[i] = new OrcColumnWriter(write.columns().get(i).type());
+      columns[i] =
+          isIceberg
+              ? new OrcColumnWriter(icebergFields.get(i))
+              : new OrcColumnWriter(write.columns().get(i).type());
     }
     FSDataOutputStream file =
         fileSystem.create(
@@ -234,6 +269,11 @@ public final class OrcFileWriter implements FileWriter {
   @Override
   public long rows() {
     return rows;
+  }
+
+  @Override
+  public long writtenBytes() {
+    return file.getPos();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.nyala.storage.orc;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.format.IcebergField;
 import java.util.List;
 import org.apache.orc.TypeDescription;
 
@@ -78,5 +79,37 @@ final class OrcSchemas {
         && type.kind() != TypeKind.INTERVAL_DAY_TIME
         && type.kind() != TypeKind.INTERVAL_YEAR_MONTH
         && type.children().stream().allMatch(OrcSchemas::isWritable);
+  }
+
+  /** Returns the schema of an Iceberg file, by appendix A of Iceberg's table specification. */
+  static TypeDescription icebergStruct(List<IcebergField> fields) {
+    TypeDescription struct = TypeDescription.createStruct();
+    fields.forEach(field -> struct.addField(field.name(), icebergType(field)));
+    return struct;
+  }
+
+  private static TypeDescription icebergType(IcebergField field) {
+    List<IcebergField> children = field.children();
+    TypeDescription type =
+        switch (field.type().kind()) {
+          case STRUCT -> icebergStruct(children);
+          case ARRAY -> TypeDescription.createList(icebergType(children.get(0)));
+          case MAP ->
+              TypeDescription.createMap(icebergType(children.get(0)), icebergType(children.get(1)));
+          case BIGINT -> of(field.type()).setAttribute("iceberg.long-type", "LONG");
+          case TIMESTAMP, TIMESTAMPLOCALTZ ->
+              of(field.type())
+                  .setAttribute(
+                      "iceberg.timestamp-unit", field.hasNanoseconds() ? "NANOS" : "MICROS");
+          case BINARY ->
+              field.fixedLength() == 0
+                  ? of(field.type()).setAttribute("iceberg.binary-type", "BINARY")
+                  : of(field.type())
+                      .setAttribute("iceberg.binary-type", "FIXED")
+                      .setAttribute("iceberg.length", Integer.toString(field.fixedLength()));
+          default -> of(field.type());
+        };
+    return type.setAttribute("iceberg.id", Integer.toString(field.id()))
+        .setAttribute("iceberg.required", Boolean.toString(field.isRequired()));
   }
 }

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.ColumnWriteStore;
+import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,29 +22,36 @@ final class ParquetColumnWriter {
   private final List<ParquetColumnWriter> children = new ArrayList<>();
   private final int itemRepetition;
 
+  /** What a non-null value adds to the definition level: 1 if the column can be NULL, else 0. */
+  private final int definitionIncrement;
+
   /**
    * Creates a writer for a column and those below it.
    *
    * @param leaves the remaining leaf columns of the file's schema, of which this column takes its
    *     own
    */
-  ParquetColumnWriter(DataType type, Iterator<ColumnDescriptor> leaves) {
-    this(type, leaves, 0, true);
+  ParquetColumnWriter(DataType type, Type schema, Iterator<ColumnDescriptor> leaves) {
+    this(type, schema, leaves, 0);
   }
 
   /**
    * Creates a writer for a column at any depth.
    *
    * @param repetition number of lists and maps that contain the value
-   * @param optional whether the value can be NULL, which is false for keys of maps
    */
   private ParquetColumnWriter(
-      DataType type, Iterator<ColumnDescriptor> leaves, int repetition, boolean optional) {
+      DataType type, Type schema, Iterator<ColumnDescriptor> leaves, int repetition) {
+    boolean optional = schema.isRepetition(Type.Repetition.OPTIONAL);
+    this.definitionIncrement = optional ? 1 : 0;
     boolean repeated = type.kind() == TypeKind.ARRAY || type.kind() == TypeKind.MAP;
     this.itemRepetition = repetition + (repeated ? 1 : 0);
     for (DataType child : type.children()) {
-      boolean key = type.kind() == TypeKind.MAP && children.isEmpty();
-      children.add(new ParquetColumnWriter(child, leaves, itemRepetition, !key));
+      // lists and maps have a repeated group between the column and its children
+      Type parent = repeated ? schema.asGroupType().getType(0) : schema;
+      children.add(
+          new ParquetColumnWriter(
+              child, parent.asGroupType().getType(children.size()), leaves, itemRepetition));
     }
     this.leaf = type.isNested() ? null : new ParquetLeafWriter(type, leaves.next(), optional);
   }
@@ -85,7 +93,7 @@ final class ParquetColumnWriter {
     }
   }
 
-  private static NestedEntries fieldEntries(FlatVector values, NestedEntries entries) {
+  private NestedEntries fieldEntries(FlatVector values, NestedEntries entries) {
     NestedEntries below = new NestedEntries(entries.count);
     for (int i = 0; i < entries.count; i++) {
       int position = entries.positions[i];
@@ -93,7 +101,7 @@ final class ParquetColumnWriter {
       below.add(
           present ? position : NestedEntries.NO_VALUE,
           entries.repetitions[i],
-          entries.definitions[i] + (present ? 1 : 0));
+          entries.definitions[i] + (present ? definitionIncrement : 0));
     }
     return below;
   }
@@ -107,11 +115,14 @@ final class ParquetColumnWriter {
       if (position == NestedEntries.NO_VALUE || values.isNull(position)) {
         below.add(NestedEntries.NO_VALUE, repetition, definition);
       } else if (values.lengths()[position] == 0) {
-        below.add(NestedEntries.NO_VALUE, repetition, definition + 1);
+        below.add(NestedEntries.NO_VALUE, repetition, definition + definitionIncrement);
       } else {
         int start = values.starts()[position];
         for (int k = 0; k < values.lengths()[position]; k++) {
-          below.add(start + k, k == 0 ? repetition : itemRepetition, definition + 2);
+          below.add(
+              start + k,
+              k == 0 ? repetition : itemRepetition,
+              definition + definitionIncrement + 1);
         }
       }
     }

@@ -10,6 +10,7 @@ import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.TimestampVector;
+import io.nyala.storage.format.IcebergField;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -18,6 +19,8 @@ import org.apache.parquet.column.ColumnDescriptor;
 import org.apache.parquet.column.ColumnWriteStore;
 import org.apache.parquet.column.ColumnWriter;
 import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 
 /**
  * Passes the values of one leaf column to the Parquet library, with one loop for each type. Not
@@ -67,7 +70,15 @@ final class ParquetLeafWriter {
       case LONG -> writeLongs(out, (LongVector) values, entries);
       case DOUBLE -> writeDoubles(out, (DoubleVector) values, entries);
       case DECIMAL128 -> writeDecimals(out, (Decimal128Vector) values, entries);
-      case TIMESTAMP -> writeTimestamps(out, (TimestampVector) values, entries);
+      case TIMESTAMP -> {
+        if (column.getPrimitiveType().getLogicalTypeAnnotation()
+            instanceof LogicalTypeAnnotation.TimestampLogicalTypeAnnotation annotation) {
+          boolean inNanoseconds = annotation.getUnit() == LogicalTypeAnnotation.TimeUnit.NANOS;
+          writeTimeUnits(out, (TimestampVector) values, entries, inNanoseconds);
+        } else {
+          writeTimestamps(out, (TimestampVector) values, entries);
+        }
+      }
       case BYTES -> writeStrings(out, (BytesVector) values, entries);
       case ARRAY, MAP, STRUCT ->
           throw new IllegalStateException(
@@ -91,16 +102,17 @@ final class ParquetLeafWriter {
   }
 
   private void writeLongs(ColumnWriter out, LongVector values, NestedEntries entries) {
+    PrimitiveTypeName physicalType = column.getPrimitiveType().getPrimitiveTypeName();
     for (int i = 0; i < entries.count; i++) {
       if (!writeIfNull(out, values, entries, i)) {
         int position = entries.positions[i];
         int repetition = entries.repetitions[i];
         int definition = entries.definitions[i] + definitionIncrement;
         long value = values.values()[position];
-        switch (type.kind()) {
+        switch (physicalType) {
           case BOOLEAN -> out.write(value != 0, repetition, definition);
-          case BIGINT -> out.write(value, repetition, definition);
-          case DECIMAL -> {
+          case INT64 -> out.write(value, repetition, definition);
+          case FIXED_LEN_BYTE_ARRAY -> {
             encodeUnscaled(value >> 63, value);
             out.write(binary, repetition, definition);
           }
@@ -171,6 +183,21 @@ final class ParquetLeafWriter {
         LITTLE_ENDIAN_LONGS.set(bytes, 0, nanos);
         LITTLE_ENDIAN_INTS.set(bytes, Long.BYTES, (int) (day + StoredValues.JULIAN_EPOCH));
         out.write(binary, repetition, definition);
+      }
+    }
+  }
+
+  /** Writes timestamps as microseconds or nanoseconds since 1970. */
+  private void writeTimeUnits(
+      ColumnWriter out, TimestampVector values, NestedEntries entries, boolean inNanoseconds) {
+    for (int i = 0; i < entries.count; i++) {
+      if (!writeIfNull(out, values, entries, i)) {
+        int position = entries.positions[i];
+        out.write(
+            IcebergField.timeUnits(
+                values.seconds()[position], values.nanos()[position], inNanoseconds),
+            entries.repetitions[i],
+            entries.definitions[i] + definitionIncrement);
       }
     }
   }

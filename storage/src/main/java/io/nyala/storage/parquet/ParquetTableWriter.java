@@ -7,9 +7,11 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.IcebergField;
 import io.nyala.storage.format.RowColumn;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -27,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one Parquet file with Hive's schema. It passes the rows column by column to the Parquet
- * library, which encodes the pages and collects statistics and indexes.
+ * Writes one Parquet file with Hive's or Iceberg's schema. It passes the rows column by column to
+ * the Parquet library, which encodes the pages and collects statistics and indexes.
  */
 public final class ParquetTableWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ParquetTableWriter.class);
@@ -95,12 +97,46 @@ public final class ParquetTableWriter implements FileWriter {
                 + ", which cannot be written");
       }
     }
-    ParquetSettings settings = ParquetSettings.of(config, write);
-    MessageType schema = ParquetSchemas.table(write.columns());
+    return create(
+        fileSystem,
+        ParquetSettings.of(config, write),
+        write,
+        path,
+        ParquetSchemas.table(write.columns()));
+  }
+
+  /**
+   * Creates a file of an Iceberg table.
+   *
+   * @param fields parallel to the columns of {@code write}
+   */
+  public static ParquetTableWriter createForIceberg(
+      FileSystem fileSystem,
+      StorageConfig config,
+      WriteSpec write,
+      Path path,
+      List<IcebergField> fields)
+      throws IOException {
+    return create(
+        fileSystem,
+        ParquetSettings.of(config, write),
+        write,
+        path,
+        IcebergParquetSchemas.table(fields));
+  }
+
+  private static ParquetTableWriter create(
+      FileSystem fileSystem,
+      ParquetSettings settings,
+      WriteSpec write,
+      Path path,
+      MessageType schema)
+      throws IOException {
     Iterator<ColumnDescriptor> leaves = schema.getColumns().iterator();
     ParquetColumnWriter[] columns = new ParquetColumnWriter[write.columns().size()];
     for (int i = 0; i < columns.length; i++) {
-      columns[i] = new ParquetColumnWriter(write.columns().get(i).type(), leaves);
+      columns[i] =
+          new ParquetColumnWriter(write.columns().get(i).type(), schema.getType(i), leaves);
     }
     FSDataOutputStream stream = fileSystem.create(path, false);
     try {
@@ -232,6 +268,11 @@ public final class ParquetTableWriter implements FileWriter {
   @Override
   public long rows() {
     return rows;
+  }
+
+  @Override
+  public long writtenBytes() {
+    return stream.getPos();
   }
 
   @Override

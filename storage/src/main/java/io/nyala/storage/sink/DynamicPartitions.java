@@ -49,13 +49,33 @@ final class DynamicPartitions {
     this.limit = limit;
     if (columns.isEmpty()) {
       partitions.add(
-          new Partition(0, staticPartition, PartitionNames.values(staticPartition), new Object[0]));
+          new Partition(
+              0,
+              staticPartition,
+              PartitionNames.values(staticPartition),
+              List.of(),
+              new Object[0]));
     }
   }
 
-  /** One partition: its escaped name and its raw values, including the static ones. */
+  /**
+   * One partition.
+   *
+   * @param name escaped as in Hive's directory names, including the static columns
+   * @param values the unescaped values of {@code name}
+   * @param key the dynamic values in the form in which rows are compared with them
+   */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Partition(int hash, String name, List<String> values, @Nullable Object[] key) {}
+  record Partition(
+      int hash,
+      String name,
+      List<String> values,
+      List<Literal> dynamicValues,
+      @Nullable Object[] key) {}
+
+  Partition get(int partition) {
+    return partitions.get(partition);
+  }
 
   String name(int partition) {
     return partitions.get(partition).name();
@@ -103,19 +123,26 @@ final class DynamicPartitions {
               + limit);
     }
     Object[] key = new Object[keys.length];
+    List<Literal> literals = new ArrayList<>();
     List<String> names = new ArrayList<>();
     List<@Nullable String> texts = new ArrayList<>();
     List<String> values = new ArrayList<>(PartitionNames.values(staticPartition));
     for (int i = 0; i < keys.length; i++) {
-      key[i] = value(columns.get(i).type(), keys[i], row);
-      String text = PartitionValues.format(new Literal(columns.get(i).type(), key[i]));
+      Literal literal =
+          new Literal(columns.get(i).type(), value(columns.get(i).type(), keys[i], row));
+      literals.add(literal);
+      key[i] =
+          literal.value() != null && keys[i].values() instanceof BytesVector bytes
+              ? copy(bytes, keys[i].position(row))
+              : literal.value();
+      String text = PartitionValues.format(literal);
       names.add(columns.get(i).name());
       texts.add(text);
       values.add(text == null || text.isEmpty() ? PartitionNames.DEFAULT_PARTITION : text);
     }
     String dynamic = PartitionNames.name(names, texts);
     String name = staticPartition.isEmpty() ? dynamic : staticPartition + "/" + dynamic;
-    partitions.add(new Partition(hash, name, List.copyOf(values), key));
+    partitions.add(new Partition(hash, name, List.copyOf(values), literals, key));
     table[slot] = partitions.size();
     if (4 * partitions.size() > 3 * table.length) {
       grow();
@@ -176,10 +203,7 @@ final class DynamicPartitions {
       return known == null && key.values().isNull(position);
     }
     if (key.values() instanceof BytesVector bytes) {
-      byte[] expected =
-          known instanceof ByteString b
-              ? b.toByteArray()
-              : ((String) known).getBytes(StandardCharsets.UTF_8);
+      byte[] expected = (byte[]) known;
       int start = bytes.starts()[position];
       return Arrays.equals(
           expected, 0, expected.length, bytes.data(), start, start + bytes.lengths()[position]);
@@ -216,11 +240,8 @@ final class DynamicPartitions {
       };
     }
     if (key.values() instanceof BytesVector bytes) {
-      int start = bytes.starts()[position];
-      int length = bytes.lengths()[position];
-      return type.isCharacter()
-          ? new String(bytes.data(), start, length, StandardCharsets.UTF_8)
-          : new ByteString(Arrays.copyOfRange(bytes.data(), start, start + length));
+      byte[] value = copy(bytes, position);
+      return type.isCharacter() ? new String(value, StandardCharsets.UTF_8) : new ByteString(value);
     }
     if (key.values() instanceof DoubleVector doubles) {
       return doubles.values()[position];
@@ -230,6 +251,11 @@ final class DynamicPartitions {
     }
     return new BigDecimal(
         wide((Decimal128Vector) key.values(), position), ((DecimalType) type).scale());
+  }
+
+  private static byte[] copy(BytesVector bytes, int position) {
+    int start = bytes.starts()[position];
+    return Arrays.copyOfRange(bytes.data(), start, start + bytes.lengths()[position]);
   }
 
   private static BigInteger wide(Decimal128Vector decimals, int position) {

@@ -1,5 +1,6 @@
 package io.nyala.storage.sink;
 
+import io.nyala.spi.expression.ByteString;
 import io.nyala.storage.format.FileWriter;
 import io.nyala.storage.format.RowColumn;
 import java.io.IOException;
@@ -36,11 +37,47 @@ interface FileLayout {
   /** Returns the bucket of the rows in a slot; empty if the file's name does not tell it. */
   OptionalInt bucket(int slot);
 
-  FileWriter open(int slot, Path file) throws IOException;
+  /**
+   * Returns the path of a new file.
+   *
+   * @param sinkDirectory the staging directory of this sink
+   */
+  default Path path(Path sinkDirectory, DynamicPartitions.Partition partition, String fileName) {
+    return new Path(
+        partition.name().isEmpty() ? sinkDirectory : new Path(sinkDirectory, partition.name()),
+        fileName);
+  }
+
+  FileWriter open(int slot, DynamicPartitions.Partition partition, Path file) throws IOException;
 
   /**
    * Returns whether a slot can have only one file in each partition. The rows must then arrive
    * sorted by partition.
    */
   boolean hasOneFilePerSlot();
+
+  /** Returns the size at which a file is completed, so that its slot continues in a new file. */
+  default long targetFileBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Returns the heap bytes that the layout itself holds. */
+  default long retainedBytes() {
+    return 0;
+  }
+
+  /**
+   * Called after a file was completed. Unlike other methods, it runs on several threads at a time.
+   */
+  default void onCompleted(FileWriter writer) {}
+
+  /** Returns {@link SinkReport#icebergRecords}. Called after all files were completed. */
+  default List<ByteString> icebergRecords() {
+    return List.of();
+  }
+
+  /** Returns the files and directories that an aborted sink must delete. */
+  default List<Path> pathsToDelete(Path sinkDirectory) {
+    return List.of(sinkDirectory);
+  }
 }

@@ -12,6 +12,7 @@ import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.avro.AvroFileWriter;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.files.IcebergFileFactory;
 import io.nyala.storage.metastore.model.HiveProperty;
 import io.nyala.storage.metastore.model.StorageFormats;
 import io.nyala.storage.orc.OrcFileWriter;
@@ -61,6 +62,23 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     if (write.statistics().withoutFiles()) {
       return new StatisticsSink(write, context);
     }
+    FileLayout layout =
+        write.iceberg().isPresent()
+            ? new IcebergFileLayout(
+                write, new IcebergFileFactory(hdfs, config, write), context.constants().queryId())
+            : hiveLayout(write, taskAttempt, context);
+    return new StagingSink(
+        write,
+        taskAttempt,
+        context,
+        layout,
+        hdfs,
+        executor,
+        config.write().maxOpenWriters(),
+        config.write().maxWriterBufferBytes());
+  }
+
+  private FileLayout hiveLayout(WriteSpec write, String taskAttempt, SourceContext context) {
     requireWritable(write);
     StagingSink.WriterFactory writers =
         switch (write.storage().kind()) {
@@ -78,25 +96,15 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
           case UNSUPPORTED ->
               throw notWritable(write, "its format is " + write.storage().serdeLibrary());
         };
-    FileLayout layout =
-        write.keyed().isPresent()
-            ? new KeyedLayout(
-                write,
-                write.keyed().get(),
-                (path, events) ->
-                    OrcFileWriter.create(
-                        hdfs.fileSystem(path), hdfs.configuration(), config, write, path, events))
-            : new PlainLayout(
-                write, StagingSink.filePrefix(context.constants().queryId(), taskAttempt), writers);
-    return new StagingSink(
-        write,
-        taskAttempt,
-        context,
-        layout,
-        hdfs,
-        executor,
-        config.write().maxOpenWriters(),
-        config.write().maxWriterBufferBytes());
+    return write.keyed().isPresent()
+        ? new KeyedLayout(
+            write,
+            write.keyed().get(),
+            (path, events) ->
+                OrcFileWriter.create(
+                    hdfs.fileSystem(path), hdfs.configuration(), config, write, path, events))
+        : new PlainLayout(
+            write, StagingSink.filePrefix(context.constants().queryId(), taskAttempt), writers);
   }
 
   /**

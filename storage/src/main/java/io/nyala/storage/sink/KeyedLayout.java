@@ -1,6 +1,7 @@
 package io.nyala.storage.sink;
 
 import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.KeyedWrite;
 import io.nyala.spi.source.WriteSpec;
@@ -120,11 +121,7 @@ final class KeyedLayout implements FileLayout {
     order = order != 0 ? order : Long.compare(bucketId, lastBucketId);
     order = order != 0 ? order : Long.compare(rowId, lastRowId);
     if (partition == lastPartition && order == 0) {
-      throw new NyalaException(
-          ErrorCode.MERGE_CARDINALITY,
-          "Cardinality Violation in Merge statement: several source rows match the same row of "
-              + write.table()
-              + ". Remove the duplicates from the source, or make the ON condition stricter");
+      throw HiveErrors.mergeCardinality(write.table().toString());
     }
     if (partition == lastPartition && order < 0) {
       throw new IllegalStateException("the changed rows are not sorted by their keys");
@@ -165,7 +162,8 @@ final class KeyedLayout implements FileLayout {
   }
 
   @Override
-  public FileWriter open(int slot, Path file) throws IOException {
+  public FileWriter open(int slot, DynamicPartitions.Partition partition, Path file)
+      throws IOException {
     return writers.open(
         file,
         isOfDeletes(slot)

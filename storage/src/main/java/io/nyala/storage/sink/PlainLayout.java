@@ -54,7 +54,8 @@ final class PlainLayout implements FileLayout {
   }
 
   @Override
-  public FileWriter open(int slot, Path file) throws IOException {
+  public FileWriter open(int slot, DynamicPartitions.Partition partition, Path file)
+      throws IOException {
     return writers.open(file);
   }
 

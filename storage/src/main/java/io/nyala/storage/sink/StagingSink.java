@@ -132,7 +132,9 @@ final class StagingSink implements BatchSink {
           return null;
         })
         .thenCompose(nothing -> completions.close())
-        .thenApply(nothing -> new SinkReport(translated(completions::files), gathered()))
+        .thenApply(
+            nothing ->
+                new SinkReport(translated(completions::files), gathered(), layout.icebergRecords()))
         .whenComplete(
             (report, failure) -> {
               if (failure == null) {
@@ -170,7 +172,7 @@ final class StagingSink implements BatchSink {
   private void removeStaged() {
     memory.close();
     try {
-      hdfs.delete(directory);
+      layout.pathsToDelete(directory).forEach(hdfs::delete);
     } catch (NyalaException e) {
       LOG.info(
           "Cannot delete staging directory {}; the coordinator will delete it: {}",
@@ -248,6 +250,9 @@ final class StagingSink implements BatchSink {
       if (write.statistics().columns()) {
         statistics.add(file.partition(), written, rows.numbers(), rows.count());
       }
+      if (file.writer().writtenBytes() >= layout.targetFileBytes()) {
+        complete(file.target(), true);
+      }
     }
     account();
   }
@@ -265,13 +270,17 @@ final class StagingSink implements BatchSink {
       complete(open.entrySet().iterator().next().getKey(), true);
     }
     String fileName = layout.nextFileName(slot);
-    String partitionName = partitions.name(partition);
-    Path path =
-        new Path(
-            partitionName.isEmpty() ? directory : new Path(directory, partitionName), fileName);
+    Path path = layout.path(directory, partitions.get(partition), fileName);
     context.faults().reach("storage.sink.open", context.cancellation());
     hdfs.countNameNodeCalls(CALLS_PER_FILE);
-    file = new OpenFile(target, partition, slot, path, fileName, layout.open(slot, path));
+    file =
+        new OpenFile(
+            target,
+            partition,
+            slot,
+            path,
+            fileName,
+            layout.open(slot, partitions.get(partition), path));
     open.put(target, file);
     return file;
   }
@@ -306,15 +315,17 @@ final class StagingSink implements BatchSink {
   }
 
   private FileCompletions.Task completion(OpenFile file) {
+    DynamicPartitions.Partition partition = partitions.get(file.partition());
     return new FileCompletions.Task(
         file.writer(),
         file.writer().bufferBytes(),
         () -> {
           long bytes = file.writer().finish();
+          layout.onCompleted(file.writer());
           return new WrittenFile(
               file.path().toString(),
-              partitions.name(file.partition()),
-              partitions.values(file.partition()),
+              partition.name(),
+              partition.values(),
               file.fileName(),
               layout.bucket(file.slot()),
               file.writer().rows(),
@@ -331,7 +342,7 @@ final class StagingSink implements BatchSink {
     while (true) {
       OpenFile largest = null;
       long largestBytes = -1;
-      long held = completions.bufferBytes() + statistics.retainedBytes();
+      long held = completions.bufferBytes() + statistics.retainedBytes() + layout.retainedBytes();
       for (OpenFile file : open.values()) {
         long bytes = file.writer().bufferBytes();
         held += bytes;

@@ -117,6 +117,12 @@ final class IcebergStates {
     return Optional.ofNullable(metadataTables.get(scanned.snapshotId()));
   }
 
+  /** Returns the current state of a table, or throws the reason why it cannot be read. */
+  IcebergSnapshot current(TableSnapshot pinned) {
+    VersionedTable unused = version(pinned, TableVersion.CURRENT);
+    return states.get(new State(pinned.name(), pinned.snapshotId()));
+  }
+
   TableStatistics statistics(TableSnapshot table) {
     IcebergSnapshot state = states.get(new State(table.name(), table.snapshotId()));
     return state == null ? TableStatistics.UNKNOWN : state.statistics();

@@ -1,6 +1,7 @@
 package io.nyala.storage.snapshot;
 
 import io.nyala.spi.catalog.CatalogSnapshot;
+import io.nyala.spi.catalog.IcebergLayout;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.Materialization;
 import io.nyala.spi.catalog.PartitionSnapshot;
@@ -17,6 +18,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.storage.acid.VersionedFile;
 import io.nyala.storage.acid.VisibleWrites;
+import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.MetadataTable;
 import io.nyala.storage.iceberg.ScannedFile;
 import io.nyala.storage.metastore.MetastoreCatalog.CachedTable;
@@ -202,7 +204,18 @@ public final class QuerySnapshot implements CatalogSnapshot {
 
   @Override
   public InsertRules insertRules(TableSnapshot table) {
-    return pinned(table).insertRules();
+    InsertRules rules = pinned(table).insertRules();
+    return table.isIceberg() ? icebergState(table).withWriteDefaults(rules) : rules;
+  }
+
+  @Override
+  public IcebergLayout icebergLayout(TableSnapshot table) {
+    return icebergState(table).layout();
+  }
+
+  /** Returns the current state of an Iceberg table as this query sees it. */
+  public IcebergSnapshot icebergState(TableSnapshot table) {
+    return iceberg.current(pinned(table).snapshot());
   }
 
   private CachedTable pinned(TableSnapshot table) {

@@ -147,6 +147,12 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
       }
     }
     requireOffsets(scan, split);
+    if (split.iceberg().isEmpty()
+        && scan.output().stream().anyMatch(ScanColumn::dependsOnRowPosition)) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "The rows of a metadata table have no position and no lineage. Select other columns");
+    }
     AtomicLong cachedBytes = new AtomicLong();
     // if memory is short, a reservation may block until some is free, which a worker thread must
     // not do

@@ -7,6 +7,7 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.memory.MemoryContext;
 import io.nyala.spi.source.BatchSource;
+import io.nyala.spi.source.IcebergFile;
 import io.nyala.spi.source.ScanColumn;
 import io.nyala.spi.source.ScanSpec;
 import io.nyala.spi.source.SourceContext;
@@ -216,7 +217,11 @@ final class ReadAheadSource implements BatchSource {
           case INPUT__FILE__NAME -> split.path();
           case ROW__IS__DELETED -> false;
           case ROW__ID -> null;
-          case BLOCK__OFFSET__INSIDE__FILE ->
+          case FILE__PATH -> split.iceberg().map(IcebergFile::recordedPath).orElse(null);
+          case BLOCK__OFFSET__INSIDE__FILE,
+              ROW__POSITION,
+              ROW__LINEAGE__ID,
+              LAST__UPDATED__SEQUENCE__NUMBER ->
               throw new IllegalArgumentException("rows of a file have offsets of their own");
         };
     return new Literal(column.type(), value);

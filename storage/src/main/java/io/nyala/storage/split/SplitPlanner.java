@@ -118,7 +118,11 @@ public final class SplitPlanner {
       return new Plan(
           InlineRows.splits(table.name(), MetadataTable.FORMAT, lines.get()), 1, 0, 0, 0);
     }
-    List<ScannedFile> files = snapshot.icebergFiles(table, scan);
+    return plan(table, scan, snapshot.icebergFiles(table, scan));
+  }
+
+  /** Plans the splits of the given files of an Iceberg table. */
+  public Plan plan(TableSnapshot table, ScanSpec scan, List<ScannedFile> files) {
     List<Split> splits = new ArrayList<>();
     long bytes = 0;
     for (ScannedFile scanned : files) {
@@ -127,7 +131,7 @@ public final class SplitPlanner {
       PartitionSnapshot whole =
           new PartitionSnapshot("", List.of(), table.location(), format, Map.of());
       int first = splits.size();
-      if (scanned.isSplittable()) {
+      if (scanned.isSplittable(scan)) {
         addSplits(table, whole, file, OptionalInt.empty(), splits);
       } else {
         splits.add(split(first, whole, file, 0, file.length(), OptionalInt.empty()));

@@ -85,7 +85,7 @@ final class IcebergLab {
     List<List<Object>> rows = new ArrayList<>();
     for (ScannedFile scanned : files(snapshot, scan)) {
       DataFile file = scanned.file();
-      int parts = scanned.isSplittable() ? 3 : 1;
+      int parts = scanned.isSplittable(scan) ? 3 : 1;
       for (int i = 0; i < parts; i++) {
         long start = file.length() * i / parts;
         Split split =

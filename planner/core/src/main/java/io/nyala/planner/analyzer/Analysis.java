@@ -75,6 +75,11 @@ public record Analysis(
     return new Analysis(rows, output, write, tables, belowViews, access, views);
   }
 
+  /** Returns this statement without materialized views, so that it reads the tables themselves. */
+  public Analysis withoutViews() {
+    return withViews(List.of());
+  }
+
   Analysis withViews(List<ViewCandidate> candidates) {
     return new Analysis(root, output, write, tables, belowViews, access, candidates);
   }

@@ -17,6 +17,7 @@ import io.nyala.planner.parser.SqlExpression;
 import io.nyala.planner.parser.Statement.Insert;
 import io.nyala.planner.parser.Statement.PartitionKey;
 import io.nyala.semantics.type.TypeCoercion;
+import io.nyala.spi.catalog.CatalogSnapshot;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InsertRules;
 import io.nyala.spi.catalog.TableName;
@@ -60,6 +61,9 @@ final class InsertAnalyzer {
         .accesses()
         .addRequirement(AccessAction.UPDATE, new TableObject(name.database(), name.table()));
     TableSnapshot table = resolveTarget(insert);
+    if (table.isIceberg()) {
+      return analyzeIceberg(insert, table);
+    }
     Map<String, PartitionKey> keys = partitionKeys(insert, table);
     List<Literal> staticPartitionValues = staticValues(insert, table, keys);
     List<Column> dynamicColumns =
@@ -81,6 +85,26 @@ final class InsertAnalyzer {
         new Analysis.InsertInto(
             table, insert.overwrite(), insert.ifNotExists(), staticPartitionValues, dynamicColumns);
     return new AnalyzedInsert(rows, targetColumns, write);
+  }
+
+  private AnalyzedInsert analyzeIceberg(Insert insert, TableSnapshot table) {
+    CatalogSnapshot catalog = environment.context().catalog();
+    IcebergPartitionClause clause =
+        IcebergPartitionClause.analyze(insert, table, catalog.icebergLayout(table), constants);
+    List<Column> sourceColumns = clause.sourceColumns(table);
+    InsertRules rules = catalog.insertRules(table);
+    AnalyzedQuery source = environment.analyze(withDefaults(insert, sourceColumns, rules), null);
+    source.fields().forEach(field -> field.uses().forEach(ColumnUse::markUsed));
+    RelNode rows =
+        clause.withValues(
+            projectToTarget(insert, table, source, sourceColumns, List.of(), rules),
+            table,
+            environment.rexBuilder());
+    return new AnalyzedInsert(
+        constraints.enforce(rows, table.columns(), rules),
+        table.columns(),
+        new Analysis.InsertInto(
+            table, insert.overwrite(), /* ifNotExists= */ false, clause.partition(), List.of()));
   }
 
   /**
@@ -129,7 +153,7 @@ final class InsertAnalyzer {
           ErrorCode.WRITE_TO_VIEW, "A view cannot be used as target table for LOAD or INSERT");
     }
     environment.accesses().requireUnrestricted(table, AccessAction.UPDATE);
-    table.requireNotIceberg("INSERT");
+
     environment.context().catalog().requireWritable(table);
     return table;
   }

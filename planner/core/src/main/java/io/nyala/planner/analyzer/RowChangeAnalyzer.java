@@ -33,6 +33,7 @@ import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.SecurableObject.TableObject;
+import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.KeyedWrite;
 import io.nyala.spi.type.DataType;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  * returns the new values, the operation and the key of each affected row:
  *
  * <pre>
- *   Project(new values, partition values, operation, bucket, parts of ROW__ID)
+ *   Project(new values, partition values, operation, key of the row)
  *     Filter(operation IS NOT NULL)
  *       Project(*, operation by the WHEN clauses)
  *         target [RIGHT] JOIN source                 or: Filter(WHERE) over the target
@@ -83,7 +84,9 @@ final class RowChangeAnalyzer {
   /** Columns of the target, in the order of {@link #columns}, and then those of the source. */
   private final List<Field> fields;
 
+  /** Identifies a row of the target: ROW__ID, or the position of a row of an Iceberg table. */
   private final Field rowId;
+
   private final RelNode from;
 
   private RowChangeAnalyzer(RowChange change, TableSnapshot table, AnalysisContext environment) {
@@ -99,7 +102,8 @@ final class RowChangeAnalyzer {
     AnalyzedQuery rows = new RelationAnalyzer(environment, null).analyze(relation());
     this.from = rows.rel();
     this.fields = rows.fields();
-    this.rowId = fields.get(table.scannableColumns().indexOf(VirtualColumn.ROW__ID.column()));
+    this.rowId =
+        virtualField(table.isIceberg() ? VirtualColumn.ROW__POSITION : VirtualColumn.ROW__ID);
   }
 
   static Analysis analyze(RowChange change, AnalysisContext environment) {
@@ -110,11 +114,16 @@ final class RowChangeAnalyzer {
         .addRequirement(AccessAction.UPDATE, new TableObject(name.database(), name.table()));
     TableSnapshot table = tables.lookup(change.target().name());
     environment.accesses().requireUnrestricted(table, AccessAction.UPDATE);
-    table.requireNotIceberg("A change of rows");
+
     RowChangeRules.requireUpdatable(table, change);
     environment.context().catalog().requireWritable(table);
     RowChangeRules.requireDistinct(change.matched());
     return new RowChangeAnalyzer(change, table, environment).buildAnalysis();
+  }
+
+  private Field virtualField(VirtualColumn column) {
+    table.requireVirtualColumns(List.of(column.column()));
+    return fields.get(table.scannableColumns().indexOf(column.column()));
   }
 
   private Relation relation() {
@@ -130,6 +139,14 @@ final class RowChangeAnalyzer {
 
   private Analysis buildAnalysis() {
     rowId.touch();
+    boolean hasLineage =
+        table.isIceberg() && environment.context().catalog().icebergLayout(table).hasRowLineage();
+    if (table.isIceberg()) {
+      virtualField(VirtualColumn.FILE__PATH).touch();
+    }
+    if (hasLineage && update.isPresent()) {
+      virtualField(VirtualColumn.ROW__LINEAGE__ID).touch();
+    }
     int firstRead = update.isPresent() ? 0 : table.columns().size();
     for (Field field : fields.subList(firstRead, columns.size())) {
       field.touch();
@@ -146,22 +163,40 @@ final class RowChangeAnalyzer {
             : intLiteral(operation(change.matched().get(0)));
     List<List<RexNode>> origins = new ArrayList<>();
     List<RexNode> row = buildColumnValues(affected, operation, origins);
+    List<Column> outputColumns = new ArrayList<>(columns);
+    if (hasLineage) {
+      // an updated row keeps its id, and inherits the sequence number of the new commit
+      RexNode nullValue = calls.literal(null, DataType.BIGINT);
+      row.add(
+          update.isPresent()
+              ? affected.local(virtualField(VirtualColumn.ROW__LINEAGE__ID))
+              : nullValue);
+      row.add(nullValue);
+      outputColumns.add(VirtualColumn.ROW__LINEAGE__ID.column());
+      outputColumns.add(VirtualColumn.LAST__UPDATED__SEQUENCE__NUMBER.column());
+    }
+    int operationIndex = row.size();
     row.add(operation);
-    row.addAll(buildRowKey(affected));
+    row.addAll(
+        table.isIceberg()
+            ? List.of(affected.local(virtualField(VirtualColumn.FILE__PATH)), affected.local(rowId))
+            : buildRowKey(affected));
     RelNode rows = Projection.of(affected.rel(), row, affected.variables());
     if (update.isPresent() || insert.isPresent()) {
-      RexNode operationColumn = RexInputRef.of(columns.size(), rows.getRowType());
+      RexNode rowOperation = RexInputRef.of(operationIndex, rows.getRowType());
       List<RexNode> exemptRows =
           List.of(
-              isOperation(operationColumn, KeyedWrite.DELETE),
-              isOperation(operationColumn, KeyedWrite.KEEP));
+              isOperation(rowOperation, KeyedWrite.DELETE),
+              isOperation(rowOperation, KeyedWrite.KEEP));
       rows = constraints.enforce(rows, columns, rules, columns.size(), exemptRows);
     }
-    List<Column> all = new ArrayList<>(columns);
-    all.addAll(KeyedWrite.CHANGE_COLUMNS);
+    outputColumns.addAll(
+        table.isIceberg() ? IcebergWrite.CHANGE_COLUMNS : KeyedWrite.CHANGE_COLUMNS);
     return new Analysis(
         rows,
-        all.stream().map(column -> new OutputColumn(column.name(), column.type())).toList(),
+        outputColumns.stream()
+            .map(column -> new OutputColumn(column.name(), column.type()))
+            .toList(),
         Optional.of(new Analysis.ChangeRows(table, insert.isPresent(), lineage(affected, origins))),
         environment.accesses());
   }

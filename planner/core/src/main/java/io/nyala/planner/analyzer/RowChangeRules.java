@@ -35,7 +35,7 @@ final class RowChangeRules {
           ErrorCode.UPDATE_OF_VIEW, "You cannot update or delete records in a view");
     }
     String attempt = "Attempt to do update or delete on table " + change.target().name();
-    if (table.transactions() == Transactions.NONE) {
+    if (table.transactions() == Transactions.NONE && !table.isIceberg()) {
       throw SemanticErrors.general(
           ErrorCode.TABLE_NOT_TRANSACTIONAL,
           attempt + " that is not transactional. Use INSERT OVERWRITE to replace its rows");

@@ -85,8 +85,7 @@ public final class PhysicalPlanner {
             optimizer::prepare,
             view -> RewritingWindow.isCurrent(view, context.catalog(), context.tolerance()),
             estimator);
-    RelNode rows =
-        write.map(spec -> WritePlanner.withOneDefaultPartition(query, spec)).orElse(query);
+    RelNode rows = write.map(spec -> WritePlanner.withPartitionValues(query, spec)).orElse(query);
     RelNode optimized = optimizer.optimize(rows, views);
     SharedSubtrees sharedSubtrees =
         settings.isDisabled("common-parts")

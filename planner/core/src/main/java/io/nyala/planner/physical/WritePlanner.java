@@ -4,14 +4,18 @@ import io.nyala.planner.fragment.FragmentBuilder;
 import io.nyala.planner.fragment.NodeDetail;
 import io.nyala.planner.fragment.PhysicalRel;
 import io.nyala.planner.logical.HiveRexBuilder;
+import io.nyala.planner.logical.NyalaFunction;
 import io.nyala.planner.logical.Projection;
 import io.nyala.planner.logical.RelClusters;
+import io.nyala.planner.logical.RelTypes;
+import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.spi.catalog.BucketSpec;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.plan.PlanNode;
 import io.nyala.spi.plan.SortKey;
+import io.nyala.spi.source.IcebergWrite;
 import io.nyala.spi.source.KeyedWrite;
 import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.type.DataType;
@@ -62,6 +66,8 @@ final class WritePlanner {
     columns.addAll(write.dynamicPartitionColumns());
     if (write.changesRows()) {
       columns.addAll(KeyedWrite.CHANGE_COLUMNS);
+    } else if (write.iceberg().filter(IcebergWrite::changesRows).isPresent()) {
+      columns.addAll(IcebergWrite.CHANGE_COLUMNS);
     }
     List<String> names = columns.stream().map(Column::name).toList();
     checkTypes(input, write, columns);
@@ -74,12 +80,59 @@ final class WritePlanner {
     return routed.with(node, input.estimate());
   }
 
+  /** Returns the rows with the partition values by which they are routed and stored. */
+  static RelNode withPartitionValues(RelNode rows, WriteSpec write) {
+    return write.iceberg().isPresent()
+        ? withIcebergPartitions(rows, write)
+        : withOneDefaultPartition(rows, write);
+  }
+
+  /** Inserts the results of an Iceberg table's partition transforms after the stored columns. */
+  private static RelNode withIcebergPartitions(RelNode rows, WriteSpec write) {
+    HiveRexBuilder builder = RelClusters.rexBuilder(rows.getCluster());
+    List<RexNode> row = new ArrayList<>(builder.identityProjects(rows.getRowType()));
+    for (int i = 0; i < write.columns().size(); i++) {
+      // CREATE TABLE AS stores some types as wider ones, such as VARCHAR as STRING
+      DataType type = write.columns().get(i).type();
+      if (!RelTypes.toDataType(row.get(i).getType()).equals(type)) {
+        row.set(i, builder.cast(row.get(i), type));
+      }
+    }
+    int position = write.columns().size();
+    for (IcebergWrite.PartitionFunction function :
+        write.iceberg().orElseThrow().partitionFunctions()) {
+      row.add(
+          position++,
+          function.column() < 0
+              ? builder.literal(null, DataType.INT)
+              : call(function, row.get(function.column()), builder));
+    }
+    return Projection.of(rows, row);
+  }
+
+  private static RexNode call(
+      IcebergWrite.PartitionFunction function, RexNode column, HiveRexBuilder builder) {
+    if (function.name().isEmpty()) {
+      return column;
+    }
+    List<RexNode> arguments =
+        function.size() == 0
+            ? List.of(column)
+            : List.of(column, builder.literal((long) function.size(), DataType.INT));
+    List<DataType> types =
+        arguments.stream().map(argument -> RelTypes.toDataType(argument.getType())).toList();
+    return builder.makeCall(
+        new NyalaFunction(
+            BuiltInFunctions.registry().find(function.name()).orElseThrow().resolve(types)),
+        arguments);
+  }
+
   /**
    * Replaces the partition values that mean the default partition by NULL, for a full ACID table.
    * Otherwise the rows of that partition would have different keys, and would be hashed and sorted
    * apart.
    */
-  static RelNode withOneDefaultPartition(RelNode rows, WriteSpec write) {
+  private static RelNode withOneDefaultPartition(RelNode rows, WriteSpec write) {
     if (write.keyed().isEmpty() || write.dynamicPartitionColumns().isEmpty()) {
       return rows;
     }
@@ -136,12 +189,19 @@ final class WritePlanner {
     if (write.statistics().withoutFiles()) {
       return input;
     }
+    if (write
+            .iceberg()
+            .filter(iceberg -> iceberg.rows() == IcebergWrite.Rows.COPIED_BY_ONE_TASK)
+            .isPresent()
+        && write.dynamicPartitionColumns().isEmpty()) {
+      return input.isSingle() ? input : fragments.gather(input, List.of());
+    }
     if (write.buckets().isPresent()) {
       BucketSpec buckets = write.buckets().get();
       List<Integer> columns = buckets.columns().stream().map(names::indexOf).toList();
       PhysicalRel routed =
           input.isSingle() ? input : fragments.partitionByBucket(input, columns, buckets.count());
-      List<SortKey> order = partitionOrder(input, write, names);
+      List<SortKey> order = partitionOrder(input, write);
       for (BucketSpec.SortColumn column : buckets.sortColumns()) {
         order.add(
             new SortKey(names.indexOf(column.name()), !column.descending(), !column.descending()));
@@ -153,12 +213,12 @@ final class WritePlanner {
       return input;
     }
     List<Integer> keys = new ArrayList<>();
-    for (int i = write.columns().size(); i < names.size(); i++) {
+    for (int i = write.columns().size(); i < endOfPartitionColumns(write); i++) {
       keys.add(i);
     }
     PhysicalRel routed =
         input.isSingle() || hasExplicitDistribution ? input : fragments.hash(input, keys);
-    return sortForWriter(routed, partitionOrder(input, write, names), names);
+    return sortForWriter(routed, partitionOrder(input, write), names);
   }
 
   /**
@@ -184,11 +244,10 @@ final class WritePlanner {
    * Returns the dynamic partition columns as sort keys if there can be many partitions, else no
    * keys.
    */
-  private static List<SortKey> partitionOrder(
-      PhysicalRel input, WriteSpec write, List<String> names) {
+  private static List<SortKey> partitionOrder(PhysicalRel input, WriteSpec write) {
     List<SortKey> order = new ArrayList<>();
     double partitions = 1;
-    for (int i = write.columns().size(); i < names.size(); i++) {
+    for (int i = write.columns().size(); i < endOfPartitionColumns(write); i++) {
       partitions *= input.estimate().columns().get(i).distinctValues();
       order.add(new SortKey(i, true, true));
     }
@@ -205,5 +264,9 @@ final class WritePlanner {
     PlanNode node = new PlanNode.Sort(fragments.nextId(), input.node(), keys);
     fragments.describe(node, new NodeDetail(names, input.estimate().rows(), List.of()));
     return input.with(node, input.estimate());
+  }
+
+  private static int endOfPartitionColumns(WriteSpec write) {
+    return write.columns().size() + write.dynamicPartitionColumns().size();
   }
 }

@@ -87,6 +87,7 @@ final class FileProjection {
 
   /** Keeps the place of a column that is not read, so that conditions keep their references. */
   void skip(ScanColumn column) {
+    withoutConditions.set(output.size(), column.dependsOnRowPosition());
     output.add(column);
   }
 
@@ -135,6 +136,16 @@ final class FileProjection {
         pushed.stream().filter(this::isUsable).toList(),
         BY_POSITION,
         Optional.empty());
+  }
+
+  /**
+   * Adds a column whose stored values are not final, so that conditions must not be applied to
+   * them.
+   */
+  int addWithoutConditions(FieldId id, DataType type) {
+    int position = add(id, type, ReadParts.WHOLE);
+    withoutConditions.set(output.size() - 1);
+    return position;
   }
 
   private boolean isUsable(Expression condition) {

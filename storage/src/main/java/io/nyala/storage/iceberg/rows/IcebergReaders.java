@@ -1,6 +1,7 @@
 package io.nyala.storage.iceberg.rows;
 
 import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.VirtualColumn;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.memory.MemoryContext;
@@ -34,9 +35,11 @@ import io.nyala.storage.parquet.ParquetReaders;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -100,14 +103,17 @@ public final class IcebergReaders {
   public FileReader open(FileSystem fileSystem, ScanSpec scan, Split split) throws IOException {
     IcebergFile file = split.iceberg().orElseThrow();
     FileProjection projection = new FileProjection(split, fields(fileSystem, split));
-    List<Integer> columns = new ArrayList<>();
+    List<ProjectedReader.Output> columns = new ArrayList<>();
     Map<Integer, Integer> byId = new HashMap<>();
+    Iterator<FieldId> storedIds = file.columns().iterator();
     for (ScanColumn column : scan.output()) {
       if (column.isStored()) {
-        FieldId id = file.columns().get(columns.size());
+        FieldId id = storedIds.next();
         int position = projection.add(id, column.type(), column.parts());
-        columns.add(position);
+        columns.add(ProjectedReader.stored(projection, position));
         byId.put(id.id(), position);
+      } else if (column.dependsOnRowPosition()) {
+        columns.add(virtualColumn(column, file, projection));
       } else {
         projection.skip(column);
       }
@@ -115,29 +121,33 @@ public final class IcebergReaders {
     MemoryContext account = memory.child("deleted rows");
     boolean filtered = false;
     try {
-      List<long[]> positions = positions(file, account);
+      List<long[]> positions = deletedPositions(file, account);
       List<KeyGroup> groups = new ArrayList<>();
       for (Map.Entry<List<DeleteKey>, List<DeletedKeys>> group : keys(file, account).entrySet()) {
         groups.add(new KeyGroup(group.getKey().size(), group.getValue()));
         for (DeleteKey key : group.getKey()) {
-          columns.add(
+          int position =
               byId.computeIfAbsent(
                   key.field().id(),
-                  absent -> projection.add(key.field(), key.type(), ReadParts.WHOLE)));
+                  absent -> projection.add(key.field(), key.type(), ReadParts.WHOLE));
+          columns.add(ProjectedReader.stored(projection, position));
         }
       }
       if (projection.size() == 0) {
         int unused = projection.add(NO_FIELD, DataType.INT, ReadParts.WHOLE);
       }
-      boolean numbered = !positions.isEmpty();
+      if (!positions.isEmpty()) {
+        columns.add(ProjectedReader.POSITIONS);
+      }
+      boolean numbered =
+          !positions.isEmpty() || scan.output().stream().anyMatch(ScanColumn::dependsOnRowPosition);
       FileReader reader =
           new ProjectedReader(
               reader(
                   fileSystem, projection.scan(scan.pushed(), numbered), split, context.batchSize()),
               projection,
-              columns,
-              numbered);
-      filtered = numbered || !groups.isEmpty();
+              columns);
+      filtered = !positions.isEmpty() || !groups.isEmpty();
       return filtered
           ? new FilteredReader(reader, new RemainingRows(positions, groups), account)
           : reader;
@@ -146,6 +156,30 @@ public final class IcebergReaders {
         account.close();
       }
     }
+  }
+
+  /** Adds a virtual column that depends on the positions of rows to a projection. */
+  private static ProjectedReader.Output virtualColumn(
+      ScanColumn column, IcebergFile file, FileProjection projection) {
+    if (column.is(VirtualColumn.ROW__POSITION)) {
+      projection.skip(column);
+      return ProjectedReader.POSITIONS;
+    }
+    boolean isRowId = column.is(VirtualColumn.ROW__LINEAGE__ID);
+    ProjectedReader.Output stored =
+        ProjectedReader.stored(
+            projection,
+            projection.addWithoutConditions(
+                isRowId ? LineageVectors.ROW_ID : LineageVectors.SEQUENCE_NUMBER, DataType.BIGINT));
+    if (file.lineage().isEmpty()) {
+      return stored;
+    }
+    IcebergFile.Lineage lineage = file.lineage().get();
+    return isRowId
+        ? (batch, positions) ->
+            LineageVectors.rowIds(stored.of(batch, positions), positions.get(), lineage)
+        : (batch, positions) ->
+            LineageVectors.sequenceNumbers(stored.of(batch, positions), positions.get(), lineage);
   }
 
   private List<FileField> fields(FileSystem fileSystem, Split split) throws IOException {
@@ -175,7 +209,10 @@ public final class IcebergReaders {
     };
   }
 
-  private List<long[]> positions(IcebergFile file, MemoryContext account) throws IOException {
+  /**
+   * Returns, for each position delete file or deletion vector, the deleted rows in ascending order.
+   */
+  public List<long[]> deletedPositions(IcebergFile file, MemoryContext account) throws IOException {
     List<long[]> positions = new ArrayList<>();
     for (Delete delete : file.deletes()) {
       if (delete instanceof EqualityDeletes) {
@@ -270,19 +307,20 @@ public final class IcebergReaders {
     Split split = whole(file, format);
     FileSystem fileSystem = fileSystems.of(split);
     FileProjection projection = new FileProjection(split, fields(fileSystem, split));
-    List<Integer> positions = new ArrayList<>();
+    List<ProjectedReader.Output> outputs = new ArrayList<>();
     for (DeleteKey column : columns) {
       if (!projection.has(column.field())) {
         throw corrupt(file, "it has no field " + column.field().id());
       }
-      positions.add(projection.add(column.field(), column.type(), ReadParts.WHOLE));
+      outputs.add(
+          ProjectedReader.stored(
+              projection, projection.add(column.field(), column.type(), ReadParts.WHOLE)));
     }
     FileReader reader =
         new ProjectedReader(
             reader(fileSystem, projection.scan(List.of(), false), split, DELETES_BATCH),
             projection,
-            positions,
-            false);
+            outputs);
     try {
       for (VectorBatch batch = reader.next(); batch != null; batch = reader.next()) {
         context.cancellation().check();
@@ -307,7 +345,7 @@ public final class IcebergReaders {
             List.of(),
             List.of(),
             OptionalInt.empty())
-        .with(new IcebergFile(file.path(), List.of(), true, Map.of(), List.of()));
+        .with(new IcebergFile(file.path(), List.of(), true, Map.of(), List.of(), Optional.empty()));
   }
 
   private static NyalaException corrupt(FileReference file, String reason) {

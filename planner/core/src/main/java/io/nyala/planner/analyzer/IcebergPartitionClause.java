@@ -1,0 +1,96 @@
+package io.nyala.planner.analyzer;
+
+import io.nyala.planner.analyzer.expression.ConstantEvaluator;
+import io.nyala.planner.analyzer.scope.SemanticErrors;
+import io.nyala.planner.logical.HiveRexBuilder;
+import io.nyala.planner.logical.Projection;
+import io.nyala.planner.parser.Statement.Insert;
+import io.nyala.planner.parser.Statement.PartitionKey;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.IcebergLayout;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.expression.Expression.Literal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rex.RexNode;
+
+/**
+ * The PARTITION clause of an INSERT into an Iceberg table. The clause can name columns by whose
+ * unchanged values the table is partitioned. A column with a value is left out of the source's
+ * rows.
+ *
+ * @param values the constants that the clause gives, by the name of their column
+ * @param partition the values of all partition fields if the clause gives all of them, else empty
+ */
+record IcebergPartitionClause(Map<String, Literal> values, List<Literal> partition) {
+  static IcebergPartitionClause analyze(
+      Insert insert, TableSnapshot table, IcebergLayout layout, ConstantEvaluator constants) {
+    if (insert.ifNotExists()) {
+      throw SemanticErrors.notSupported(
+          insert.location(), "IF NOT EXISTS for the Iceberg table " + table.name());
+    }
+    Map<String, Literal> values = new HashMap<>();
+    Set<String> names = new HashSet<>();
+    for (PartitionKey key : insert.partition()) {
+      String name = key.column().name();
+      Optional<Column> column =
+          table.columns().stream().filter(each -> each.name().equals(name)).findFirst();
+      if (column.isEmpty() || !layout.partitioning().contains(PartitionTransform.identity(name))) {
+        throw SemanticErrors.at(
+            ErrorCode.SEMANTIC_ERROR,
+            key.column().location(),
+            table.name()
+                + " is not partitioned by the values of "
+                + name
+                + ". Remove the column from the PARTITION clause");
+      }
+      if (!names.add(name)) {
+        throw SemanticErrors.at(
+            ErrorCode.INVALID_PARTITION,
+            key.column().location(),
+            "Partition not found: PARTITION names '" + name + "' twice");
+      }
+      key.value()
+          .ifPresent(value -> values.put(name, constants.evaluate(value, column.get().type())));
+    }
+    boolean isComplete =
+        layout.partitioning().stream()
+            .allMatch(
+                field ->
+                    field.kind() == PartitionTransform.Kind.IDENTITY
+                        && values.containsKey(field.column()));
+    return new IcebergPartitionClause(
+        values,
+        isComplete
+            ? layout.partitioning().stream().map(field -> values.get(field.column())).toList()
+            : List.of());
+  }
+
+  /** Returns the columns of the table for which the source has values. */
+  List<Column> sourceColumns(TableSnapshot table) {
+    return table.columns().stream().filter(column -> !values.containsKey(column.name())).toList();
+  }
+
+  /** Inserts the constants of the clause into rows that have the {@link #sourceColumns}. */
+  RelNode withValues(RelNode rows, TableSnapshot table, HiveRexBuilder builder) {
+    Iterator<? extends RexNode> sourceValues =
+        builder.identityProjects(rows.getRowType()).iterator();
+    List<RexNode> row = new ArrayList<>();
+    for (Column column : table.columns()) {
+      row.add(
+          values.containsKey(column.name())
+              ? builder.literal(values.get(column.name()))
+              : sourceValues.next());
+    }
+    return Projection.of(rows, row);
+  }
+}

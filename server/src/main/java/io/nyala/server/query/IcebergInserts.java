@@ -1,0 +1,370 @@
+package io.nyala.server.query;
+
+import io.nyala.engine.memory.MemoryPool;
+import io.nyala.planner.Planner;
+import io.nyala.planner.analyzer.Analysis;
+import io.nyala.planner.context.PlannerContext;
+import io.nyala.planner.plan.PlannedQuery;
+import io.nyala.planner.plan.PlannedScan;
+import io.nyala.server.query.InsertRunner.WriteSource;
+import io.nyala.server.query.QueryPlans.ReadPlan;
+import io.nyala.server.statement.CompiledStatement;
+import io.nyala.server.statement.ExecutionListener;
+import io.nyala.server.statement.StatementScope;
+import io.nyala.server.statement.StatementSession;
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableSnapshot;
+import io.nyala.spi.catalog.VirtualColumn;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.memory.MemoryContext;
+import io.nyala.spi.session.CancellationToken;
+import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.CoordinatorStorage;
+import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.ScannedFile;
+import io.nyala.storage.iceberg.write.FileRewrite;
+import io.nyala.storage.iceberg.write.IcebergTableWrite;
+import io.nyala.storage.iceberg.write.IcebergWriter;
+import io.nyala.storage.iceberg.write.RowChangeKind;
+import io.nyala.storage.iceberg.write.RowChanges;
+import io.nyala.storage.metastore.model.NewTable;
+import io.nyala.storage.snapshot.QuerySnapshot;
+import io.nyala.storage.split.SplitPlanner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs the statements that write rows to Iceberg tables: INSERT, UPDATE, DELETE, MERGE, CREATE
+ * TABLE AS, and the rewrite of data files. Executors write the data files; the coordinator then
+ * commits a new snapshot. Thread-safe.
+ */
+final class IcebergInserts {
+  /** How often a statement runs at most if other writers keep changing the rows that it reads. */
+  private static final int MAX_ATTEMPTS = 20;
+
+  /** The heap is divided by this number to get the limit for earlier deletes in the coordinator. */
+  private static final int DELETES_HEAP_DIVISOR = 8;
+
+  private final Planner planner;
+  private final IcebergWriter writer;
+  private final SplitPlanner splitPlanner;
+  private final QueryPlans plans;
+  private final InsertRunner runner;
+  private final MemoryPool deletesMemory =
+      MemoryPool.root(
+          "deleted rows of Iceberg tables",
+          Runtime.getRuntime().maxMemory() / DELETES_HEAP_DIVISOR,
+          "Run OPTIMIZE TABLE first, or give the coordinator a larger heap");
+
+  IcebergInserts(
+      Planner planner, CoordinatorStorage storage, QueryPlans plans, InsertRunner runner) {
+    this.planner = planner;
+    this.writer = storage.icebergWriter();
+    this.splitPlanner = storage.splits();
+    this.plans = plans;
+    this.runner = runner;
+  }
+
+  /**
+   * Returns whether the writes of a statement go to Iceberg tables.
+   *
+   * @throws NyalaException NOT_SUPPORTED if only some of them do
+   */
+  static boolean areTargets(List<WriteSource> sources) {
+    long count =
+        sources.stream()
+            .filter(source -> target(source).filter(TableSnapshot::isIceberg).isPresent())
+            .count();
+    if (count > 0 && count < sources.size()) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "One statement cannot write Iceberg tables together with other tables or directories. Use two statements");
+    }
+    return count > 0;
+  }
+
+  private static Optional<TableSnapshot> target(WriteSource source) {
+    Analysis.Write write = source.analysis().write().orElseThrow();
+    if (write instanceof Analysis.InsertInto insert) {
+      return Optional.of(insert.table());
+    }
+    return write instanceof Analysis.ChangeRows change
+        ? Optional.of(change.table())
+        : Optional.empty();
+  }
+
+  /**
+   * Compiles the INSERTs of one statement. All rows are written before the first commit. Iceberg
+   * cannot commit several tables at once, so the commits then follow each other, as in Hive.
+   */
+  CompiledStatement insert(List<WriteSource> sources, Runnable afterCommit) {
+    return TableWrites.statement(
+        runner.rights(sources),
+        MAX_ATTEMPTS,
+        (cancellation, commit) -> {
+          List<IcebergTableWrite> writes = new ArrayList<>();
+          try {
+            long rows = 0;
+            for (WriteSource source : sources) {
+              Analysis.InsertInto insert =
+                  (Analysis.InsertInto) source.analysis().write().orElseThrow();
+              IcebergTableWrite write = begin(source, insert.table(), cancellation);
+              writes.add(write);
+              if (insert.overwrite()) {
+                write.requireOverwritable();
+              }
+              rows +=
+                  write.addFiles(
+                      run(
+                          write,
+                          plan(write, source, IcebergWrite.Rows.NEW, cancellation),
+                          cancellation));
+            }
+            runner.rights(sources).run();
+            commitInserts(sources, writes, commit);
+            afterCommit.run();
+            return rows;
+          } finally {
+            writes.forEach(IcebergTableWrite::close);
+          }
+        });
+  }
+
+  private void commitInserts(
+      List<WriteSource> sources, List<IcebergTableWrite> writes, CommitPoint commit) {
+    for (int i = 0; i < sources.size(); i++) {
+      Analysis.InsertInto insert =
+          (Analysis.InsertInto) sources.get(i).analysis().write().orElseThrow();
+      try {
+        runner.inheritTags(sources.get(i), insert.table(), insert.table().columns());
+        if (insert.overwrite()) {
+          writes.get(i).commitOverwrite(insert.staticPartition());
+        } else {
+          writes.get(i).commitAppend();
+        }
+      } catch (NyalaException e) {
+        if (i == 0) {
+          throw e;
+        }
+        // not the code of the cause, which could make a client repeat the committed INSERTs
+        throw new NyalaException(
+            ErrorCode.STORAGE_ERROR,
+            "The first "
+                + i
+                + " INSERTs of the statement are committed, but the INSERT into "
+                + insert.table().name()
+                + " failed. Repeat only that INSERT and those after it. The cause: "
+                + e.getMessage(),
+            e);
+      }
+      commit.pass();
+    }
+  }
+
+  /**
+   * Compiles UPDATE, DELETE or MERGE.
+   *
+   * @param copyContext plans the second query, which copy-on-write needs
+   */
+  CompiledStatement changeRows(WriteSource source, RowChangeKind kind, PlannerContext copyContext) {
+    TableSnapshot table = target(source).orElseThrow();
+    Optional<WriteSource> copy =
+        kind.isCopyOnWrite(source.snapshot().icebergState(table))
+            ? Optional.of(
+                analyzeCopy(
+                    table, copyContext, source.snapshot(), source.session(), source.listener()))
+            : Optional.empty();
+    StatementRights rights =
+        runner.rights(Stream.concat(Stream.of(source), copy.stream()).toList());
+    return TableWrites.statement(
+        rights,
+        MAX_ATTEMPTS,
+        (cancellation, commit) -> {
+          try (IcebergTableWrite write = begin(source, table, cancellation);
+              MemoryContext memory = deletesMemory.child(source.context().constants().queryId())) {
+            PlannedRows query = plan(write, source, IcebergWrite.Rows.CHANGED, cancellation);
+            RowChanges changes =
+                write.changeRows(
+                    run(write, query, cancellation),
+                    QueryPlans.scansOf(query.planned(), table),
+                    kind);
+            long rows = changes.changedRowCount();
+            if (changes.needsCopy()) {
+              copyRows(
+                  write,
+                  plan(write, copy.orElseThrow(), IcebergWrite.Rows.COPIED, cancellation),
+                  changes::filesToCopy,
+                  cancellation);
+            }
+            changes.commit(
+                memory,
+                () -> {
+                  rights.run();
+                  runner.inheritTags(source, table, table.columns());
+                });
+            commit.pass();
+            source.listener().log(table.name() + ": " + rows + " rows changed");
+            return rows;
+          }
+        });
+  }
+
+  /** Compiles CREATE TABLE AS. Nobody sees the table before it has all its rows. */
+  CompiledStatement createTable(
+      WriteSource source,
+      NewTable table,
+      List<PartitionTransform> transforms,
+      boolean ifNotExists) {
+    StatementRights rights = runner.rights(List.of(source));
+    return TableWrites.statement(
+        rights,
+        (cancellation, commit) -> {
+          try (IcebergTableWrite write =
+              writer.beginCreation(caller(source, table.name(), cancellation), table, transforms)) {
+            long rows =
+                write.addFiles(
+                    run(
+                        write,
+                        plan(write, source, IcebergWrite.Rows.NEW, cancellation),
+                        cancellation));
+            rights.run();
+            commit.pass();
+            write.commitAppend();
+            return rows;
+          } catch (NyalaException e) {
+            if (ifNotExists && e.code() == ErrorCode.TABLE_EXISTS) {
+              return 0;
+            }
+            throw e;
+          }
+        });
+  }
+
+  /** Compiles OPTIMIZE TABLE, which is also ALTER TABLE … COMPACT and CONCATENATE. */
+  CompiledStatement rewriteFiles(
+      TableSnapshot table, PlannerContext context, StatementScope scope) {
+    WriteSource copy =
+        analyzeCopy(table, context, scope.snapshot(), scope.context().session(), scope.listener());
+    StatementRights rights = runner.rights(List.of(copy));
+    return TableWrites.statement(
+        rights,
+        MAX_ATTEMPTS,
+        (cancellation, commit) -> {
+          try (IcebergTableWrite write = begin(copy, table, cancellation)) {
+            FileRewrite rewrite = write.planRewrite();
+            if (rewrite.fileCount() > 0) {
+              IcebergWrite.Rows rows =
+                  rewrite.fitsIntoOneFile()
+                      ? IcebergWrite.Rows.COPIED_BY_ONE_TASK
+                      : IcebergWrite.Rows.COPIED;
+              copyRows(
+                  write, plan(write, copy, rows, cancellation), rewrite::filesToCopy, cancellation);
+              rights.run();
+              rewrite.commit();
+              commit.pass();
+            }
+            scope
+                .listener()
+                .log(table.name() + ": " + rewrite.fileCount() + " data files rewritten");
+            return -1;
+          }
+        });
+  }
+
+  /** Analyses and authorizes the query that reads all columns of a table to copy its rows. */
+  private WriteSource analyzeCopy(
+      TableSnapshot table,
+      PlannerContext context,
+      QuerySnapshot snapshot,
+      StatementSession session,
+      ExecutionListener listener) {
+    List<Column> columns = new ArrayList<>(table.columns());
+    if (snapshot.icebergLayout(table).hasRowLineage()) {
+      columns.add(VirtualColumn.ROW__LINEAGE__ID.column());
+      columns.add(VirtualColumn.LAST__UPDATED__SEQUENCE__NUMBER.column());
+    }
+    table.requireVirtualColumns(columns.subList(table.columns().size(), columns.size()));
+    Analysis analysis =
+        planner.analyze(planner.parse(StatisticsStatements.queryText(table, columns)), context);
+    if (analysis.access().restrictsAny()) {
+      // the copy would store masked values, or lose the filtered rows
+      throw new NyalaException(
+          ErrorCode.ACCESS_DENIED,
+          "The files of "
+              + table.name()
+              + " cannot be rewritten by a user to whom a row filter or mask applies");
+    }
+    return new WriteSource(analysis.withoutViews(), context, snapshot, session, listener);
+  }
+
+  private IcebergTableWrite begin(
+      WriteSource source, TableSnapshot table, CancellationToken cancellation) {
+    IcebergCaller caller = caller(source, table.name(), cancellation);
+    return cancellation.runInterruptibly(
+        () -> writer.begin(caller, table.name(), source.snapshot().icebergState(table)));
+  }
+
+  private static IcebergCaller caller(
+      WriteSource source, TableName table, CancellationToken cancellation) {
+    return new IcebergCaller(
+        source.snapshot().hdfsUser(table), source.context().constants().queryId(), cancellation);
+  }
+
+  /** The plan of a query that ends in sinks. */
+  private record PlannedRows(WriteSource source, PlannedQuery planned) {}
+
+  private PlannedRows plan(
+      IcebergTableWrite write,
+      WriteSource source,
+      IcebergWrite.Rows rows,
+      CancellationToken cancellation) {
+    WriteSpec spec =
+        write.spec(rows, InsertRunner.decision(source, write.name(), write.dataDirectory()));
+    return new PlannedRows(
+        source,
+        plans.write(source.analysis(), spec, source.context(), source.settings(), cancellation));
+  }
+
+  private SinkReport run(
+      IcebergTableWrite write, PlannedRows query, CancellationToken cancellation) {
+    WriteSource source = query.source();
+    Set<Integer> hidden = ReadSummary.hiddenNodes(query.planned(), source.analysis().access());
+    ReadPlan read = plans.splits(query.planned(), source.snapshot(), hidden, cancellation);
+    ReadSummary.log(query.planned(), hidden, read, source.listener());
+    SinkReport report =
+        runner.run(query.planned(), read, source, cancellation, write::deleteUnlessCommitted);
+    runner.requireRights(source, QueryDriver.access(source.analysis(), query.planned()));
+    return report;
+  }
+
+  /** Runs a query of {@link #analyzeCopy} over the chosen files only. */
+  private void copyRows(
+      IcebergTableWrite write,
+      PlannedRows query,
+      Function<ScanSpec, List<ScannedFile>> files,
+      CancellationToken cancellation) {
+    PlannedScan scan = query.planned().scans().get(0);
+    ScanSpec spec = QueryPlans.scansOf(query.planned(), scan.table()).get(0);
+    SplitPlanner.Plan splits =
+        cancellation.runInterruptibly(
+            () -> splitPlanner.plan(scan.table(), spec, files.apply(spec)));
+    ReadPlan read =
+        new ReadPlan(Map.of(scan.nodeId(), splits.splits()), Map.of(scan.nodeId(), splits));
+    ReadSummary.log(query.planned(), Set.of(), read, query.source().listener());
+    long unused =
+        write.addFiles(
+            runner.run(
+                query.planned(), read, query.source(), cancellation, write::deleteUnlessCommitted));
+  }
+}

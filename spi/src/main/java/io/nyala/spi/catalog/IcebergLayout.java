@@ -1,0 +1,16 @@
+package io.nyala.spi.catalog;
+
+import java.util.List;
+
+/**
+ * The properties of an Iceberg table on which the analysis of a write depends.
+ *
+ * @param partitioning the fields of the current partition spec, without those that are always NULL
+ * @param hasRowLineage whether rows keep an id when they are updated or copied, as in format
+ *     version 3
+ */
+public record IcebergLayout(List<PartitionTransform> partitioning, boolean hasRowLineage) {
+  public IcebergLayout {
+    partitioning = List.copyOf(partitioning);
+  }
+}

@@ -1,0 +1,67 @@
+package io.nyala.spi.source;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.VirtualColumn;
+import io.nyala.spi.type.DataType;
+import java.util.List;
+
+/**
+ * Describes a write to an Iceberg table. The query's rows have the columns of the schema, and then
+ * {@link #CHANGE_COLUMNS} if they change rows. The planner inserts the partition values between the
+ * two.
+ *
+ * @param schemaJson the schema of the new files, in Iceberg's JSON form
+ * @param partitionSpecJson the partition spec of the new files, in Iceberg's JSON form
+ * @param partitionFunctions parallel to the fields of the partition spec
+ * @param targetFileBytes the size at which a file is completed and the next one begins
+ */
+public record IcebergWrite(
+    String schemaJson,
+    String partitionSpecJson,
+    List<PartitionFunction> partitionFunctions,
+    Rows rows,
+    long targetFileBytes) {
+  /**
+   * The last columns of a changed row: one of the operations of {@link KeyedWrite}, and the data
+   * file and position of the existing row.
+   */
+  public static final List<Column> CHANGE_COLUMNS =
+      List.of(
+          new Column("operation", DataType.INT, ""),
+          VirtualColumn.FILE__PATH.column(),
+          VirtualColumn.ROW__POSITION.column());
+
+  public IcebergWrite {
+    partitionFunctions = List.copyOf(partitionFunctions);
+  }
+
+  /**
+   * Where the rows come from. In format version 3, all rows except NEW ones have two more columns
+   * after those of the table: the row's lineage id and the sequence number of its last update.
+   */
+  public enum Rows {
+    /** From INSERT or CREATE TABLE AS. */
+    NEW,
+    /** From UPDATE, DELETE or MERGE. */
+    CHANGED,
+    /** From data files that are replaced. */
+    COPIED,
+    /** From data files that are replaced and so small that a single task should write all rows. */
+    COPIED_BY_ONE_TASK
+  }
+
+  /**
+   * Computes the value of a partition field.
+   *
+   * @param column position of the source column; -1 if the value is always NULL
+   * @param name a built-in function; empty if the value is that of the column
+   * @param size the function's second argument; 0 if it has none
+   */
+  public record PartitionFunction(int column, String name, int size) {
+    public static final PartitionFunction ALWAYS_NULL = new PartitionFunction(-1, "", 0);
+  }
+
+  public boolean changesRows() {
+    return rows == Rows.CHANGED;
+  }
+}

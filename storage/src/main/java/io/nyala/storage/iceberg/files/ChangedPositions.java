@@ -1,0 +1,184 @@
+package io.nyala.storage.iceberg.files;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.HiveErrors;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.expression.ByteString;
+import io.nyala.spi.source.KeyedWrite;
+import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.LongVector;
+import io.nyala.storage.format.RowColumn;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.iceberg.util.ByteBuffers;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The positions of the rows that UPDATE, DELETE or MERGE has matched and removed, for each data
+ * file. Each sink collects the positions of its own rows, and the coordinator merges them. A row
+ * that is matched twice is the error of a MERGE whose source has duplicates. Not thread-safe.
+ */
+public final class ChangedPositions {
+  /** Number of positions in one record of a report, which limits a record to about 1 MB. */
+  private static final long POSITIONS_PER_RECORD = 1 << 22;
+
+  /** Heap bytes of a data file without its path and bitmaps. */
+  private static final int FILE_BYTES = 256;
+
+  /**
+   * The positions in one data file.
+   *
+   * @param matched includes the removed rows, and those that a MERGE leaves unchanged
+   */
+  record Positions(RoaringBitmap matched, RoaringBitmap removed) {}
+
+  private final TableName table;
+
+  /** The keys are the paths as the manifests spell them, in UTF-8. */
+  private final Map<ByteBuffer, Positions> files = new HashMap<>();
+
+  private long insertedRowCount;
+
+  public ChangedPositions(TableName table) {
+    this.table = table;
+  }
+
+  /**
+   * Adds the existing rows of a batch, and counts the new ones.
+   *
+   * @param changes the columns {@link IcebergWrite#CHANGE_COLUMNS}
+   * @throws NyalaException MERGE_CARDINALITY
+   */
+  public void add(RowColumn[] changes, int size) {
+    long[] operations = ((LongVector) changes[0].values()).values();
+    BytesVector paths = (BytesVector) changes[1].values();
+    long[] positions = ((LongVector) changes[2].values()).values();
+    ByteBuffer path = ByteBuffer.wrap(paths.data());
+    ByteBuffer previousPath = ByteBuffer.wrap(paths.data());
+    Positions file = null;
+    for (int row = 0; row < size; row++) {
+      long operation = operations[changes[0].position(row)];
+      if (operation == KeyedWrite.INSERT) {
+        insertedRowCount++;
+        continue;
+      }
+      int start = paths.starts()[changes[1].position(row)];
+      int end = start + paths.lengths()[changes[1].position(row)];
+      path.limit(end).position(start);
+      if (file == null || !path.equals(previousPath)) {
+        file = positionsOf(path);
+        previousPath.limit(end).position(start);
+      }
+      int position = toInt(positions[changes[2].position(row)]);
+      if (!file.matched().checkedAdd(position)) {
+        throw cardinalityError();
+      }
+      if (operation != KeyedWrite.KEEP) {
+        file.removed().add(position);
+      }
+    }
+  }
+
+  private Positions positionsOf(ByteBuffer path) {
+    Positions positions = files.get(path);
+    if (positions == null) {
+      positions = new Positions(new RoaringBitmap(), new RoaringBitmap());
+      byte[] copy = new byte[path.remaining()];
+      path.duplicate().get(copy);
+      files.put(ByteBuffer.wrap(copy), positions);
+    }
+    return positions;
+  }
+
+  private int toInt(long position) {
+    if (position > Integer.MAX_VALUE) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "The Iceberg table "
+              + table
+              + " has a file with more than "
+              + Integer.MAX_VALUE
+              + " rows, in which rows cannot be changed. Rewrite the table with INSERT OVERWRITE");
+    }
+    return (int) position;
+  }
+
+  /**
+   * Adds positions that a sink has reported.
+   *
+   * @throws NyalaException MERGE_CARDINALITY
+   */
+  void merge(byte[] path, Positions reported) {
+    Positions file = positionsOf(ByteBuffer.wrap(path));
+    if (RoaringBitmap.intersects(file.matched(), reported.matched())) {
+      throw cardinalityError();
+    }
+    file.matched().or(reported.matched());
+    file.removed().or(reported.removed());
+  }
+
+  void addInsertedRows(long count) {
+    insertedRowCount += count;
+  }
+
+  /** Returns the number of rows that MERGE inserts. */
+  public long insertedRowCount() {
+    return insertedRowCount;
+  }
+
+  private NyalaException cardinalityError() {
+    return HiveErrors.mergeCardinality(table.toString());
+  }
+
+  /** Returns the heap bytes of all positions. Takes time in proportion to the number of files. */
+  public long retainedBytes() {
+    long bytes = 0;
+    for (Map.Entry<ByteBuffer, Positions> file : files.entrySet()) {
+      bytes +=
+          FILE_BYTES
+              + file.getKey().capacity()
+              + file.getValue().matched().getLongSizeInBytes()
+              + file.getValue().removed().getLongSizeInBytes();
+    }
+    return bytes;
+  }
+
+  /** Encodes the positions for the sink's report. */
+  public List<ByteString> encodeForReport() {
+    List<ByteString> records = new ArrayList<>();
+    if (insertedRowCount > 0) {
+      records.add(WriteReport.encodeInsertedRows(insertedRowCount));
+    }
+    files.forEach(
+        (path, file) -> {
+          for (long start = file.matched().first(); start >= 0; ) {
+            long end = start + POSITIONS_PER_RECORD;
+            Positions range =
+                new Positions(
+                    file.matched().selectRange(start, end), file.removed().selectRange(start, end));
+            records.add(WriteReport.encode(ByteBuffers.toByteArray(path), range));
+            start = end > Integer.MAX_VALUE ? -1 : file.matched().nextValue((int) end);
+          }
+        });
+    return records;
+  }
+
+  /** Returns the removed rows by the path of their data file. Files without any are left out. */
+  public Map<String, RoaringBitmap> removedRows() {
+    Map<String, RoaringBitmap> removed = new TreeMap<>();
+    files.forEach(
+        (path, file) -> {
+          if (!file.removed().isEmpty()) {
+            removed.put(
+                new String(ByteBuffers.toByteArray(path), StandardCharsets.UTF_8), file.removed());
+          }
+        });
+    return removed;
+  }
+}

@@ -1,0 +1,168 @@
+package io.nyala.storage.iceberg.files;
+
+import io.nyala.spi.expression.ByteString;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.avro.AvroFileWriter;
+import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.IcebergField;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.IcebergTypes;
+import io.nyala.storage.orc.OrcFileWriter;
+import io.nyala.storage.parquet.ParquetTableWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.MetricsConfig;
+import org.apache.iceberg.MetricsModes;
+import org.apache.iceberg.PartitionData;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.PartitionSpecParser;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.SchemaParser;
+import org.apache.iceberg.SortOrder;
+import org.apache.iceberg.StructLike;
+import org.apache.iceberg.avro.AvroSchemaUtil;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/** Creates the files of one write to an Iceberg table. Thread-safe; blocks on the file system. */
+public final class IcebergFileFactory {
+  /**
+   * Longest name of a partition's directory. HDFS permits 255 bytes. Names can be shortened,
+   * because readers take the partition of a file from the manifest.
+   */
+  private static final int MAX_DIRECTORY_NAME_LENGTH = 200;
+
+  /** Columns that Iceberg itself defines have ids from this one on ("Reserved Field IDs"). */
+  private static final int FIRST_RESERVED_FIELD_ID = Integer.MAX_VALUE - 199;
+
+  private final HdfsAccess hdfs;
+  private final StorageConfig config;
+  private final WriteSpec write;
+  private final Schema schema;
+  private final PartitionSpec partitionSpec;
+  private final List<IcebergField> fields;
+  private final MetricsConfig metrics;
+  private final long targetFileBytes;
+
+  /**
+   * @param hdfs acts as the user who writes
+   * @param write has an {@link IcebergWrite}
+   */
+  public IcebergFileFactory(HdfsAccess hdfs, StorageConfig config, WriteSpec write) {
+    IcebergWrite iceberg = write.iceberg().orElseThrow();
+    this.hdfs = hdfs;
+    this.config = config;
+    this.write = write;
+    this.schema = SchemaParser.fromJson(iceberg.schemaJson());
+    this.partitionSpec = PartitionSpecParser.fromJson(schema, iceberg.partitionSpecJson());
+    this.fields = schema.columns().stream().map(IcebergFileFactory::describe).toList();
+    this.metrics = MetricsConfig.from(write.tableParameters(), schema, SortOrder.unsorted());
+    this.targetFileBytes = iceberg.targetFileBytes();
+  }
+
+  private static IcebergField describe(Types.NestedField field) {
+    Type type = field.type();
+    return new IcebergField(
+        field.fieldId(),
+        field.name(),
+        IcebergTypes.of(type),
+        field.isRequired(),
+        type.typeId() == Type.TypeID.TIMESTAMP_NANO,
+        type instanceof Types.FixedType fixed ? fixed.length() : 0,
+        IcebergTypes.parts(field).stream().map(IcebergFileFactory::describe).toList());
+  }
+
+  /** Returns the size at which a data file is completed and the next one begins. */
+  public long targetFileBytes() {
+    return targetFileBytes;
+  }
+
+  /** Returns the extension of the files' names, such as {@code .parquet}. */
+  public String extension() {
+    return format().addExtension("");
+  }
+
+  private FileFormat format() {
+    return FileFormat.valueOf(write.storage().kind().name());
+  }
+
+  /**
+   * Returns the directory of a partition, relative to the table's data directory.
+   *
+   * @param values one for each partition field, after its transform
+   */
+  public String partitionDirectory(List<Literal> values) {
+    return directoryOf(partitionSpec, partition(values));
+  }
+
+  /** Returns the directory of a partition, relative to the table's data directory. */
+  public static String directoryOf(PartitionSpec spec, StructLike partition) {
+    return Arrays.stream(spec.partitionToPath(partition).split("/", -1))
+        .map(name -> name.substring(0, Math.min(name.length(), MAX_DIRECTORY_NAME_LENGTH)))
+        .collect(Collectors.joining("/"));
+  }
+
+  private PartitionData partition(List<Literal> values) {
+    Types.StructType type = partitionSpec.partitionType();
+    PartitionData partition = new PartitionData(type);
+    for (int i = 0; i < values.size(); i++) {
+      partition.set(i, IcebergValues.of(type.fields().get(i).type(), values.get(i).value()));
+    }
+    return partition;
+  }
+
+  /**
+   * Creates a file.
+   *
+   * @param partitionValues one for each partition field, after its transform
+   */
+  public IcebergFileWriter create(Path path, List<Literal> partitionValues) throws IOException {
+    FileSystem fileSystem = hdfs.fileSystem(path);
+    List<ColumnMetrics> columns = new ArrayList<>();
+    for (Types.NestedField column : schema.columns()) {
+      columns.add(new ColumnMetrics(column, metricsMode(column)));
+    }
+    DataFiles.Builder description =
+        DataFiles.builder(partitionSpec).withPath(path.toString()).withFormat(format());
+    if (!partitionSpec.fields().isEmpty()) {
+      description.withPartition(partition(partitionValues));
+    }
+    FileWriter writer =
+        switch (format()) {
+          case ORC ->
+              OrcFileWriter.createForIceberg(
+                  fileSystem, hdfs.configuration(), config, write, path, fields);
+          case AVRO ->
+              AvroFileWriter.createForIceberg(
+                  fileSystem, write, path, AvroSchemaUtil.convert(schema, "table"));
+          default -> ParquetTableWriter.createForIceberg(fileSystem, config, write, path, fields);
+        };
+    return new IcebergFileWriter(
+        writer, new ValueChecks(write.table(), fields), columns, description);
+  }
+
+  /**
+   * Returns which metrics a column gets. Reserved columns get complete bounds, by which readers
+   * find the data files to which a position delete file applies.
+   */
+  private MetricsModes.MetricsMode metricsMode(Types.NestedField column) {
+    return column.fieldId() >= FIRST_RESERVED_FIELD_ID
+        ? MetricsModes.Full.get()
+        : metrics.columnMode(column.name());
+  }
+
+  /** Encodes the description of a completed file for the sink's report. */
+  public ByteString encodeForReport(IcebergFileWriter completed) {
+    return WriteReport.encode(completed.description(), partitionSpec);
+  }
+}

@@ -1,0 +1,88 @@
+package io.nyala.storage.iceberg.files;
+
+import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.RowColumn;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.Metrics;
+
+/**
+ * Writes one file of an Iceberg table. Checks each row against the schema, and collects the metrics
+ * that the manifest stores.
+ */
+public final class IcebergFileWriter implements FileWriter {
+  private final FileWriter writer;
+  private final ValueChecks checks;
+  private final List<ColumnMetrics> columnMetrics;
+  private final DataFiles.Builder description;
+
+  IcebergFileWriter(
+      FileWriter writer,
+      ValueChecks checks,
+      List<ColumnMetrics> columnMetrics,
+      DataFiles.Builder description) {
+    this.writer = writer;
+    this.checks = checks;
+    this.columnMetrics = columnMetrics;
+    this.description = description;
+  }
+
+  @Override
+  public void write(RowColumn[] columns, int[] rows, int count) throws IOException {
+    checks.check(columns, rows, count);
+    writer.write(columns, rows, count);
+    for (int i = 0; i < columnMetrics.size(); i++) {
+      columnMetrics.get(i).add(columns[i], rows, count);
+    }
+  }
+
+  @Override
+  public long bufferBytes() {
+    return writer.bufferBytes();
+  }
+
+  @Override
+  public void flush() throws IOException {
+    writer.flush();
+  }
+
+  @Override
+  public long rows() {
+    return writer.rows();
+  }
+
+  @Override
+  public long writtenBytes() {
+    return writer.writtenBytes();
+  }
+
+  @Override
+  public long finish() throws IOException {
+    long length = writer.finish();
+    Metrics metrics =
+        new Metrics(
+            rows(),
+            null,
+            new HashMap<>(),
+            new HashMap<>(),
+            new HashMap<>(),
+            new HashMap<>(),
+            new HashMap<>());
+    columnMetrics.forEach(column -> column.addTo(metrics));
+    description.withFileSizeInBytes(length).withMetrics(metrics);
+    return length;
+  }
+
+  /** Returns the entry of the file for a manifest. Called after {@link #finish}. */
+  public DataFile description() {
+    return description.build();
+  }
+
+  @Override
+  public void abandon() {
+    writer.abandon();
+  }
+}

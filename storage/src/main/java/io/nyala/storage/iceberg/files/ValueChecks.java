@@ -1,0 +1,105 @@
+package io.nyala.storage.iceberg.files;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.vector.BytesVector;
+import io.nyala.spi.vector.RangeVector;
+import io.nyala.storage.format.IcebergField;
+import io.nyala.storage.format.RowColumn;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Checks what Iceberg's schema demands and SQL types do not express: required fields are not NULL,
+ * and values of the type {@code fixed} have their exact length. Immutable.
+ */
+final class ValueChecks {
+  private final TableName table;
+  private final List<IcebergField> columns;
+
+  ValueChecks(TableName table, List<IcebergField> columns) {
+    this.table = table;
+    this.columns = columns;
+  }
+
+  /**
+   * Checks the first {@code count} rows that {@code rows} lists.
+   *
+   * @throws NyalaException CONSTRAINT_VIOLATED
+   */
+  void check(RowColumn[] values, int[] rows, int count) {
+    for (int i = 0; i < columns.size(); i++) {
+      check(columns.get(i), columns.get(i).name(), values[i], rows, count);
+    }
+  }
+
+  private void check(IcebergField field, String path, RowColumn column, int[] rows, int count) {
+    if (field.isRequired() && column.values().mayHaveNulls()) {
+      for (int i = 0; i < count; i++) {
+        if (column.isNull(rows[i])) {
+          throw violationError(path, "is NULL, but the field is required");
+        }
+      }
+    }
+    if (field.fixedLength() > 0) {
+      int[] lengths = ((BytesVector) column.values()).lengths();
+      for (int i = 0; i < count; i++) {
+        if (!column.isNull(rows[i]) && lengths[column.position(rows[i])] != field.fixedLength()) {
+          throw violationError(
+              path, "does not have the " + field.fixedLength() + " bytes of its type");
+        }
+      }
+    }
+    if (field.children().stream().anyMatch(ValueChecks::hasConstraint)) {
+      int[] positions = childPositions(column, rows, count);
+      for (int i = 0; i < field.children().size(); i++) {
+        IcebergField child = field.children().get(i);
+        RowColumn values = RowColumn.of(column.values().children().get(i));
+        check(child, path + "." + child.name(), values, positions, positions.length);
+      }
+    }
+  }
+
+  private static boolean hasConstraint(IcebergField field) {
+    return field.isRequired()
+        || field.fixedLength() > 0
+        || field.children().stream().anyMatch(ValueChecks::hasConstraint);
+  }
+
+  /** Returns the positions in the child vectors that belong to the non-null values of some rows. */
+  private static int[] childPositions(RowColumn column, int[] rows, int count) {
+    int[] positions = new int[count];
+    int size = 0;
+    for (int i = 0; i < count; i++) {
+      if (column.isNull(rows[i])) {
+        continue;
+      }
+      int start = column.position(rows[i]);
+      int length = 1;
+      if (column.values() instanceof RangeVector ranges) {
+        length = ranges.lengths()[start];
+        start = ranges.starts()[start];
+      }
+      if (size + length > positions.length) {
+        positions = Arrays.copyOf(positions, Math.max(size + length, 2 * positions.length));
+      }
+      for (int k = 0; k < length; k++) {
+        positions[size++] = start + k;
+      }
+    }
+    return Arrays.copyOf(positions, size);
+  }
+
+  private NyalaException violationError(String path, String problem) {
+    return new NyalaException(
+        ErrorCode.CONSTRAINT_VIOLATED,
+        "A value of "
+            + path
+            + " in the Iceberg table "
+            + table
+            + " "
+            + problem
+            + ". Change the value or the table's schema");
+  }
+}

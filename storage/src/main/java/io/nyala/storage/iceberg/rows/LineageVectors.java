@@ -1,0 +1,54 @@
+package io.nyala.storage.iceberg.rows;
+
+import io.nyala.spi.source.FieldId;
+import io.nyala.spi.source.IcebergFile;
+import io.nyala.spi.type.PhysicalKind;
+import io.nyala.spi.vector.LazyVector;
+import io.nyala.spi.vector.LongVector;
+import io.nyala.spi.vector.Vector;
+import io.nyala.storage.format.RowColumn;
+import java.util.List;
+
+/**
+ * Computes the lineage columns of format version 3. By the section "Row Lineage" of Iceberg's
+ * specification, a row inherits its values from the manifest entry unless its file stores them.
+ */
+final class LineageVectors {
+  static final FieldId ROW_ID = new FieldId(2147483540, List.of(), List.of());
+  static final FieldId SEQUENCE_NUMBER = new FieldId(2147483539, List.of(), List.of());
+
+  private LineageVectors() {}
+
+  /** Returns the row ids: the stored ones, or the id of the file's first row plus the position. */
+  static Vector rowIds(Vector stored, LongVector positions, IcebergFile.Lineage lineage) {
+    return withInherited(stored, positions, lineage.firstRowId(), 1);
+  }
+
+  /** Returns the sequence numbers of the last updates: the stored ones, or that of the file. */
+  static Vector sequenceNumbers(Vector stored, LongVector positions, IcebergFile.Lineage lineage) {
+    return withInherited(stored, positions, lineage.sequenceNumber(), 0);
+  }
+
+  /**
+   * Replaces each NULL by {@code base + step * position}. The result is lazy, because only the
+   * consumer's thread may decode the stored values.
+   */
+  private static Vector withInherited(Vector stored, LongVector positions, long base, long step) {
+    int size = stored.size();
+    return new LazyVector(
+        size,
+        PhysicalKind.LONG,
+        () -> {
+          RowColumn column = RowColumn.of(stored);
+          long[] storedValues = ((LongVector) column.values()).values();
+          long[] values = new long[size];
+          for (int row = 0; row < size; row++) {
+            values[row] =
+                column.isNull(row)
+                    ? base + step * positions.values()[row]
+                    : storedValues[column.position(row)];
+          }
+          return new LongVector(size, null, values);
+        });
+  }
+}

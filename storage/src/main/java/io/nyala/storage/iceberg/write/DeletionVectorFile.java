@@ -1,0 +1,154 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.fault.FaultPoints;
+import io.nyala.spi.memory.MemoryContext;
+import io.nyala.spi.session.QueryConstants;
+import io.nyala.spi.source.IcebergFile;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.SourceContext;
+import io.nyala.storage.acid.DeletedRowsCache;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.ScannedFile;
+import io.nyala.storage.iceberg.rows.IcebergReaders;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.FileMetadata;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.deletes.Deletes;
+import org.apache.iceberg.deletes.PositionDeleteIndex;
+import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.puffin.Blob;
+import org.apache.iceberg.puffin.BlobMetadata;
+import org.apache.iceberg.puffin.Puffin;
+import org.apache.iceberg.puffin.PuffinWriter;
+import org.apache.iceberg.puffin.StandardBlobTypes;
+import org.roaringbitmap.IntConsumer;
+
+/**
+ * Writes deletion vectors into one Puffin file, as the section "deletion-vector-v1" of the Puffin
+ * specification describes them.
+ */
+final class DeletionVectorFile {
+  /** A blob has this snapshot id and sequence number if the commit assigns the real ones. */
+  private static final long INHERITED = -1;
+
+  private static final int BATCH_ROWS = 4_096;
+
+  private final IcebergTableWrite write;
+
+  DeletionVectorFile(IcebergTableWrite write) {
+    this.write = write;
+  }
+
+  /**
+   * Writes a vector for each data file. A data file may have only one vector, which replaces all
+   * its position deletes. So each vector also contains the rows that were deleted before.
+   */
+  List<DeleteFile> writeWithEarlierDeletes(
+      List<RowChanges.ChangedFile> files, MemoryContext memory) {
+    ScanSpec noColumns =
+        new ScanSpec(write.state().columns(), List.of(), List.of(), Map.of(), Optional.empty());
+    List<FileScanTask> withDeletes =
+        files.stream()
+            .map(RowChanges.ChangedFile::task)
+            .filter(task -> !task.deletes().isEmpty())
+            .toList();
+    Map<String, IcebergFile> earlier = new HashMap<>();
+    for (ScannedFile file :
+        write.services().tables().describe(write.state(), noColumns, withDeletes)) {
+      earlier.put(file.rows().recordedPath(), file.rows());
+    }
+    MemoryContext cacheAccount = memory.child("delete files");
+    IcebergReaders readers =
+        new IcebergReaders(
+            write.hdfs(),
+            write.services().config(),
+            new DeletedRowsCache(memory.effectiveLimit() / 2, cacheAccount::trySet),
+            split -> write.hdfs().fileSystem(new Path(split.path())),
+            new SourceContext(
+                new QueryConstants(
+                    write.caller().queryId(), Instant.EPOCH, ZoneOffset.UTC, "", Set.of(), 0),
+                BATCH_ROWS,
+                memory,
+                write.caller().cancellation(),
+                FaultPoints.NONE),
+            memory);
+    try (cacheAccount) {
+      return write(
+          write.newFilePath("", "-deletes.puffin"),
+          files,
+          dataFile -> {
+            try (MemoryContext account = memory.child("deleted rows")) {
+              return earlier.containsKey(dataFile)
+                  ? readers.deletedPositions(earlier.get(dataFile), account)
+                  : List.of();
+            }
+          });
+    }
+  }
+
+  /** Reads the positions of the rows that were deleted from a data file before. */
+  @FunctionalInterface
+  interface EarlierDeletes {
+    List<long[]> read(String dataFile) throws IOException;
+  }
+
+  /** Writes the file, and returns a manifest entry for each vector. */
+  List<DeleteFile> write(
+      String path, List<RowChanges.ChangedFile> files, EarlierDeletes earlierDeletes) {
+    List<FileMetadata.Builder> entries = new ArrayList<>();
+    PuffinWriter puffin =
+        Puffin.write(write.table().io().newOutputFile(path)).createdBy("Nyala").build();
+    try (puffin) {
+      for (RowChanges.ChangedFile file : files) {
+        write.caller().cancellation().check();
+        String dataFile = file.task().file().location();
+        PositionDeleteIndex vector = Deletes.toPositionIndex(CloseableIterable.empty());
+        file.removedRows().forEach((IntConsumer) vector::delete);
+        earlierDeletes
+            .read(dataFile)
+            .forEach(positions -> Arrays.stream(positions).forEach(vector::delete));
+        BlobMetadata blob = puffin.write(toBlob(dataFile, vector));
+        entries.add(
+            FileMetadata.deleteFileBuilder(file.task().spec())
+                .ofPositionDeletes()
+                .withFormat(FileFormat.PUFFIN)
+                .withPath(path)
+                .withPartition(file.task().file().partition())
+                .withReferencedDataFile(dataFile)
+                .withContentOffset(blob.offset())
+                .withContentSizeInBytes(blob.length())
+                .withRecordCount(vector.cardinality()));
+      }
+    } catch (IOException e) {
+      throw HdfsAccess.failed("write", new Path(path), e);
+    }
+    return entries.stream()
+        .map(entry -> entry.withFileSizeInBytes(puffin.fileSize()).build())
+        .toList();
+  }
+
+  private static Blob toBlob(String dataFile, PositionDeleteIndex vector) {
+    return new Blob(
+        StandardBlobTypes.DV_V1,
+        List.of(MetadataColumns.ROW_POSITION.fieldId()),
+        INHERITED,
+        INHERITED,
+        vector.serialize(),
+        /* requestedCompression= */ null,
+        Map.of(
+            "referenced-data-file", dataFile, "cardinality", Long.toString(vector.cardinality())));
+  }
+}

@@ -1,0 +1,88 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.storage.iceberg.ScannedFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.util.PartitionMap;
+
+/**
+ * Replaces data files by new ones with the same rows, which a query of the caller copies. These
+ * files are rewritten:
+ *
+ * <ul>
+ *   <li>files that have deleted rows
+ *   <li>files of an earlier partition spec
+ *   <li>files below three quarters of the target size, unless nothing else in their partition is
+ *       rewritten
+ * </ul>
+ */
+public final class FileRewrite {
+  private final IcebergTableWrite write;
+  private final List<FileScanTask> files = new ArrayList<>();
+
+  FileRewrite(IcebergTableWrite write) {
+    this.write = write;
+    long smallFileBytes = write.specs().targetFileBytes() / 4 * 3;
+    PartitionMap<List<FileScanTask>> candidates = PartitionMap.create(write.table().specs());
+    for (FileScanTask task :
+        write.services().tables().tasks(write.state(), Expressions.alwaysTrue())) {
+      if (isOutdated(task) || task.file().fileSizeInBytes() < smallFileBytes) {
+        candidates
+            .computeIfAbsent(task.file().specId(), task.file().partition(), ArrayList::new)
+            .add(task);
+      }
+    }
+    for (List<FileScanTask> partition : candidates.values()) {
+      if (partition.size() > 1 || isOutdated(partition.get(0))) {
+        files.addAll(partition);
+      }
+    }
+  }
+
+  private boolean isOutdated(FileScanTask task) {
+    return !task.deletes().isEmpty() || task.file().specId() != write.table().spec().specId();
+  }
+
+  public int fileCount() {
+    return files.size();
+  }
+
+  /** Returns whether the rows of all files fit into one file of the target size. */
+  public boolean fitsIntoOneFile() {
+    return files.stream().mapToLong(task -> task.file().fileSizeInBytes()).sum()
+        <= write.specs().targetFileBytes();
+  }
+
+  /** Returns the files for the scan that copies their rows. */
+  public List<ScannedFile> filesToCopy(ScanSpec scan) {
+    return write.services().tables().describe(write.state(), scan, files);
+  }
+
+  /**
+   * Commits the replacement. All delete files are dropped, because every data file to which one
+   * applies is rewritten. The new files get the sequence number of the snapshot that was read, so
+   * that equality deletes that others have committed since still apply to them.
+   */
+  public void commit() {
+    Snapshot read = Objects.requireNonNull(write.state().snapshot());
+    write.commit(
+        () -> {
+          RewriteFiles rewrite = write.table().newRewrite().validateFromSnapshot(read.snapshotId());
+          if (write.state().metadata().formatVersion() > 1) {
+            rewrite.dataSequenceNumber(read.sequenceNumber());
+          }
+          for (FileScanTask task : files) {
+            rewrite.deleteFile(task.file());
+            task.deletes().forEach(rewrite::deleteFile);
+          }
+          write.newDataFiles().forEach(rewrite::addFile);
+          return rewrite;
+        });
+  }
+}

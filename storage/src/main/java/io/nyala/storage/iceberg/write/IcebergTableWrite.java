@@ -1,0 +1,404 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.spi.source.SinkReport;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.IcebergCatalog;
+import io.nyala.storage.iceberg.IcebergSnapshot;
+import io.nyala.storage.iceberg.files.IcebergValues;
+import io.nyala.storage.iceberg.files.WriteReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.HasTableOperations;
+import org.apache.iceberg.OverwriteFiles;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.ReplacePartitions;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.Transaction;
+import org.apache.iceberg.exceptions.CommitFailedException;
+import org.apache.iceberg.exceptions.CommitStateUnknownException;
+import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.iceberg.expressions.Expression;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.types.Types;
+import org.apache.iceberg.util.SnapshotUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One statement's write to one Iceberg table. The caller runs queries with a {@link #spec}, passes
+ * their reports to {@link #addFiles}, and ends with one commit and {@link #close}. Used by one
+ * thread at a time.
+ *
+ * <p>A commit that conflicts with another writer's commit throws STALE_SNAPSHOT. The table is then
+ * unchanged, and the statement may run again.
+ */
+public final class IcebergTableWrite implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(IcebergTableWrite.class);
+
+  /** Number of times that a commit begins again after the library has used up its own retries. */
+  private static final int MAX_COMMIT_ROUNDS = 10;
+
+  private final IcebergWriter.Services services;
+  private final IcebergCaller caller;
+  private final TableName name;
+  private final Table table;
+  private final PartitionSpec partitionSpec;
+  private final WriteSpecs specs;
+
+  /** The state that the statement has read; null for CREATE TABLE AS. */
+  private final @Nullable IcebergSnapshot state;
+
+  /** The transaction of CREATE TABLE AS; null for an existing table. */
+  private final @Nullable Transaction creation;
+
+  private final List<DataFile> newDataFiles = new ArrayList<>();
+
+  /** The files that {@link #close} deletes. Several threads add delete files. */
+  private final Set<String> uncommittedPaths = ConcurrentHashMap.newKeySet();
+
+  IcebergTableWrite(
+      IcebergWriter.Services services,
+      IcebergCaller caller,
+      TableName name,
+      Table table,
+      @Nullable IcebergSnapshot state,
+      @Nullable Transaction creation) {
+    this.services = services;
+    this.caller = caller;
+    this.name = name;
+    this.table = table;
+    this.partitionSpec = table.spec();
+    this.specs = new WriteSpecs(name, table);
+    this.state = state;
+    this.creation = creation;
+  }
+
+  /** Returns the directory below which executors write. */
+  public String dataDirectory() {
+    return specs.dataDirectory();
+  }
+
+  /**
+   * Describes the write of one query.
+   *
+   * @throws NyalaException NOT_SUPPORTED if the table cannot be written
+   */
+  public WriteSpec spec(IcebergWrite.Rows rows, Optional<AccessDecision> decision) {
+    return specs.forRows(rows, decision);
+  }
+
+  /** Adds the data files of a query to the commit. Returns their number of rows. */
+  public long addFiles(SinkReport report) {
+    return add(report).dataFiles().stream().mapToLong(DataFile::recordCount).sum();
+  }
+
+  private WriteReport add(SinkReport report) {
+    deleteUnlessCommitted(report);
+    WriteReport decoded = WriteReport.decode(name, partitionSpec, report);
+    newDataFiles.addAll(decoded.dataFiles());
+    return decoded;
+  }
+
+  /** Makes {@link #close} delete the files of a report, unless a commit succeeds before. */
+  public void deleteUnlessCommitted(SinkReport report) {
+    report.files().forEach(file -> uncommittedPaths.add(file.stagingPath()));
+  }
+
+  /** Commits the new files as additional rows. */
+  public void commitAppend() {
+    if (newDataFiles.isEmpty() && creation == null) {
+      return;
+    }
+    commit(
+        () -> {
+          AppendFiles append = table.newAppend();
+          newDataFiles.forEach(append::appendFile);
+          return append;
+        });
+  }
+
+  /**
+   * Checks that INSERT OVERWRITE can tell which rows it replaces. Hive refuses the same tables.
+   *
+   * @throws NyalaException NOT_SUPPORTED
+   */
+  public void requireOverwritable() {
+    String reason = null;
+    Snapshot snapshot = state().snapshot();
+    if (partitionSpec.fields().stream()
+        .anyMatch(field -> field.transform().toString().startsWith("bucket"))) {
+      reason =
+          "it is partitioned by buckets, so the replaced rows would depend on hash values. Use DELETE or TRUNCATE, and INSERT";
+    } else if (partitionSpec.isPartitioned()
+        && snapshot != null
+        && hasFilesOfOtherSpecs(snapshot)) {
+      reason = "it has files of an earlier partition spec. Rewrite them with OPTIMIZE TABLE first";
+    }
+    if (reason != null) {
+      throw new NyalaException(
+          ErrorCode.NOT_SUPPORTED,
+          "INSERT OVERWRITE cannot change the Iceberg table " + name + ": " + reason);
+    }
+  }
+
+  private boolean hasFilesOfOtherSpecs(Snapshot snapshot) {
+    return translated(() -> snapshot.dataManifests(table.io())).stream()
+        .anyMatch(
+            manifest ->
+                manifest.partitionSpecId() != partitionSpec.specId()
+                    && (manifest.hasAddedFiles() || manifest.hasExistingFiles()));
+  }
+
+  /**
+   * Commits the new files in place of the partitions in which they are, or of all rows of an
+   * unpartitioned table.
+   *
+   * @param namedPartition the values of all partition fields if the statement gives them, else
+   *     empty. Such a partition is replaced even if it gets no rows
+   */
+  public void commitOverwrite(List<Literal> namedPartition) {
+    if (partitionSpec.isPartitioned() && namedPartition.isEmpty()) {
+      replacePartitions();
+      return;
+    }
+    Expression replacedRows = partitionFilter(namedPartition);
+    commit(
+        () -> {
+          OverwriteFiles overwrite = table.newOverwrite().overwriteByRowFilter(replacedRows);
+          newDataFiles.forEach(overwrite::addFile);
+          readSnapshotId().ifPresent(overwrite::validateFromSnapshot);
+          return overwrite
+              .conflictDetectionFilter(replacedRows)
+              .validateNoConflictingData()
+              .validateNoConflictingDeletes();
+        });
+  }
+
+  private void replacePartitions() {
+    if (newDataFiles.isEmpty()) {
+      return;
+    }
+    commit(
+        () -> {
+          ReplacePartitions replace = table.newReplacePartitions();
+          newDataFiles.forEach(replace::addFile);
+          readSnapshotId().ifPresent(replace::validateFromSnapshot);
+          return replace.validateNoConflictingData().validateNoConflictingDeletes();
+        });
+  }
+
+  /**
+   * Returns the condition that selects the rows of a partition whose fields are all identity
+   * transforms.
+   */
+  private Expression partitionFilter(List<Literal> values) {
+    List<PartitionField> fields =
+        partitionSpec.fields().stream().filter(field -> !field.transform().isVoid()).toList();
+    Expression filter = Expressions.alwaysTrue();
+    for (int i = 0; i < fields.size(); i++) {
+      Types.NestedField column = partitionSpec.schema().findField(fields.get(i).sourceId());
+      Object value = IcebergValues.of(column.type(), values.get(i).value());
+      Expression isValue;
+      if (value == null) {
+        isValue = Expressions.isNull(column.name());
+      } else if (values.get(i).value() instanceof Double real && real.isNaN()) {
+        isValue = Expressions.isNaN(column.name());
+      } else if (column.type().typeId() == org.apache.iceberg.types.Type.TypeID.TIMESTAMP_NANO) {
+        isValue =
+            Expressions.predicate(
+                Expression.Operation.EQ, column.name(), Expressions.nanos((Long) value));
+      } else {
+        isValue = Expressions.equal(column.name(), value);
+      }
+      filter = Expressions.and(filter, isValue);
+    }
+    return filter;
+  }
+
+  /**
+   * Takes the result of the query of UPDATE, DELETE or MERGE.
+   *
+   * @param scans the query's scans of this table
+   * @throws NyalaException MERGE_CARDINALITY
+   */
+  public RowChanges changeRows(SinkReport report, List<ScanSpec> scans, RowChangeKind kind) {
+    WriteReport decoded = add(report);
+    return caller
+        .cancellation()
+        .runInterruptibly(() -> new RowChanges(this, decoded.changedPositions(), scans, kind));
+  }
+
+  /** Chooses the data files that are worth rewriting. */
+  public FileRewrite planRewrite() {
+    return caller.cancellation().runInterruptibly(() -> new FileRewrite(this));
+  }
+
+  /**
+   * Commits a change of the table's files.
+   *
+   * @param change builds the change; called again for each round
+   */
+  void commit(Supplier<SnapshotUpdate<?>> change) {
+    for (int round = 1; ; round++) {
+      try {
+        if (creation == null) {
+          table.refresh();
+          requireSameDefinition();
+          requireReadSnapshotInHistory();
+        }
+        SnapshotUpdate<?> update = change.get();
+        update.set("engine-name", "nyala");
+        update.scanManifestsWith(services.tables().manifestThreads());
+        update.commit();
+        if (creation != null) {
+          creation.commitTransaction();
+        }
+        uncommittedPaths.clear();
+        return;
+      } catch (CommitStateUnknownException e) {
+        uncommittedPaths.clear(); // the table may refer to the new files
+        throw IcebergCatalog.translate(name, e);
+      } catch (RuntimeException e) {
+        caller.cancellation().allowCancellation(); // the table is unchanged
+        if (!(e instanceof CommitFailedException)
+            || round == MAX_COMMIT_ROUNDS
+            || creation != null) {
+          throw IcebergCatalog.translate(name, e);
+        }
+      }
+    }
+  }
+
+  /**
+   * Checks that the statement was planned for the table's present columns and partition spec. Tags
+   * and privileges were decided by the names of these columns.
+   */
+  void requireSameDefinition() {
+    TableMetadata planned = state().metadata();
+    TableMetadata present = ((HasTableOperations) table).operations().current();
+    if (!Objects.equals(planned.uuid(), present.uuid())
+        || planned.currentSchemaId() != present.currentSchemaId()
+        || planned.defaultSpecId() != present.defaultSpecId()
+        || planned.formatVersion() != present.formatVersion()) {
+      throw new NyalaException(
+          ErrorCode.STALE_SNAPSHOT,
+          "The definition of the Iceberg table "
+              + name
+              + " has changed since the statement began; run the statement again");
+    }
+  }
+
+  /**
+   * Checks that no rollback or expiry has removed the snapshot from which conflicts are searched.
+   */
+  private void requireReadSnapshotInHistory() {
+    OptionalLong read = readSnapshotId();
+    if (read.isPresent() && !SnapshotUtil.currentAncestorIds(table).contains(read.getAsLong())) {
+      throw new ValidationException(
+          "Snapshot %d is no ancestor of the current one", read.getAsLong());
+    }
+  }
+
+  /** Returns the snapshot that the statement has read; empty if the table had none. */
+  OptionalLong readSnapshotId() {
+    Snapshot snapshot = state().snapshot();
+    return snapshot == null ? OptionalLong.empty() : OptionalLong.of(snapshot.snapshotId());
+  }
+
+  /** Returns the result of a call of the library. Translates its exceptions for the client. */
+  <T> T translated(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException e) {
+      throw IcebergCatalog.translate(name, e);
+    }
+  }
+
+  /**
+   * Returns the path for a new file, which {@link #close} deletes unless it is committed.
+   *
+   * @param directory relative to the data directory; may be empty
+   */
+  String newFilePath(String directory, String suffix) {
+    String path =
+        dataDirectory()
+            + "/"
+            + (directory.isEmpty() ? "" : directory + "/")
+            + UUID.randomUUID()
+            + suffix;
+    uncommittedPaths.add(path);
+    return path;
+  }
+
+  /** Deletes a file that no snapshot refers to. A failure leaves an orphan file, and is logged. */
+  void deleteUnusedFile(String path) {
+    try {
+      table.io().deleteFile(path);
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot delete the unused file {} of {}: {}", path, name, e.getMessage());
+    }
+  }
+
+  IcebergSnapshot state() {
+    return Objects.requireNonNull(state, "a new table has no earlier state");
+  }
+
+  public TableName name() {
+    return name;
+  }
+
+  Table table() {
+    return table;
+  }
+
+  WriteSpecs specs() {
+    return specs;
+  }
+
+  IcebergWriter.Services services() {
+    return services;
+  }
+
+  IcebergCaller caller() {
+    return caller;
+  }
+
+  /** Returns the file system access of the user who writes. */
+  HdfsAccess hdfs() {
+    return services.hdfs().as(caller.hdfsUser());
+  }
+
+  List<DataFile> newDataFiles() {
+    return newDataFiles;
+  }
+
+  /** Deletes the new files, unless they were committed. Never throws. */
+  @Override
+  public void close() {
+    uncommittedPaths.forEach(this::deleteUnusedFile);
+    uncommittedPaths.clear();
+  }
+}

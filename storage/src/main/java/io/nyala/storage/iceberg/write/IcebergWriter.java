@@ -1,0 +1,54 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.catalog.PartitionTransform;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.storage.config.StorageConfig;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.hdfs.ParallelCalls;
+import io.nyala.storage.iceberg.IcebergCaller;
+import io.nyala.storage.iceberg.IcebergCatalog;
+import io.nyala.storage.iceberg.IcebergSnapshot;
+import io.nyala.storage.iceberg.IcebergTables;
+import io.nyala.storage.metastore.model.NewTable;
+import java.util.List;
+import org.apache.iceberg.Transaction;
+
+/** Begins writes to Iceberg tables. Thread-safe; blocks on the metastore and on HDFS. */
+public final class IcebergWriter {
+  /** The services that a write uses. */
+  record Services(
+      IcebergTables tables, HdfsAccess hdfs, StorageConfig config, ParallelCalls parallel) {}
+
+  private final IcebergCatalog catalog;
+  private final Services services;
+
+  public IcebergWriter(
+      IcebergCatalog catalog,
+      IcebergTables tables,
+      HdfsAccess hdfs,
+      StorageConfig config,
+      ParallelCalls parallel) {
+    this.catalog = catalog;
+    this.services = new Services(tables, hdfs, config, parallel);
+  }
+
+  /**
+   * Begins a write to an existing table. Takes no lock: the commit checks for conflicts.
+   *
+   * @param state the current state of the table as the statement has read it
+   * @throws NyalaException STALE_SNAPSHOT if the table has another schema or partition spec by now
+   */
+  public IcebergTableWrite begin(IcebergCaller caller, TableName name, IcebergSnapshot state) {
+    IcebergTableWrite write =
+        new IcebergTableWrite(services, caller, name, catalog.load(caller, name), state, null);
+    write.requireSameDefinition();
+    return write;
+  }
+
+  /** Begins CREATE TABLE AS. The table is registered by the commit, together with its rows. */
+  public IcebergTableWrite beginCreation(
+      IcebergCaller caller, NewTable table, List<PartitionTransform> transforms) {
+    Transaction creation = catalog.beginCreation(caller, table, transforms);
+    return new IcebergTableWrite(services, caller, table.name(), creation.table(), null, creation);
+  }
+}

@@ -1,0 +1,135 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.semantics.vector.Literals;
+import io.nyala.spi.expression.Expression.Literal;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.vector.LongVector;
+import io.nyala.storage.format.RowColumn;
+import io.nyala.storage.hdfs.HdfsAccess;
+import io.nyala.storage.iceberg.files.IcebergFileFactory;
+import io.nyala.storage.iceberg.files.IcebergFileWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileMetadata;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.Metrics;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.types.Comparators;
+import org.apache.iceberg.util.PartitionMap;
+import org.roaringbitmap.BatchIterator;
+
+/**
+ * Writes the position delete files of format version 2. There is one file for each partition, or
+ * one for each data file if the table has {@code write.delete.granularity=file}.
+ */
+final class PositionDeleteFiles {
+  private static final int BATCH_ROWS = 4_096;
+
+  private final IcebergTableWrite write;
+  private final IcebergFileFactory factory;
+
+  PositionDeleteFiles(IcebergTableWrite write) {
+    this.write = write;
+    this.factory =
+        new IcebergFileFactory(
+            write.hdfs(), write.services().config(), write.specs().forPositionDeletes());
+  }
+
+  /** Writes the files, several at a time, and returns their manifest entries. */
+  List<DeleteFile> write(List<RowChanges.ChangedFile> files) {
+    List<List<RowChanges.ChangedFile>> groups = new ArrayList<>();
+    if ("file"
+        .equalsIgnoreCase(write.table().properties().get(TableProperties.DELETE_GRANULARITY))) {
+      files.forEach(file -> groups.add(List.of(file)));
+    } else {
+      PartitionMap<List<RowChanges.ChangedFile>> byPartition =
+          PartitionMap.create(write.table().specs());
+      for (RowChanges.ChangedFile file : files) {
+        DataFile data = file.task().file();
+        byPartition.computeIfAbsent(data.specId(), data.partition(), ArrayList::new).add(file);
+      }
+      groups.addAll(byPartition.values());
+    }
+    List<DeleteFile> entries = Collections.synchronizedList(new ArrayList<>());
+    write.services().parallel().forEach(groups, group -> entries.add(writeFile(group)));
+    return entries;
+  }
+
+  /**
+   * Writes one delete file, sorted by path and position as the specification demands.
+   *
+   * @param files data files of one partition
+   */
+  private DeleteFile writeFile(List<RowChanges.ChangedFile> files) {
+    FileScanTask first = files.get(0).task();
+    Path path =
+        new Path(
+            write.newFilePath(
+                IcebergFileFactory.directoryOf(first.spec(), first.file().partition()),
+                "-deletes" + factory.extension()));
+    List<RowChanges.ChangedFile> sorted = new ArrayList<>(files);
+    sorted.sort(
+        Comparator.comparing(file -> file.task().file().location(), Comparators.charSequences()));
+    DataFile written;
+    try {
+      IcebergFileWriter writer = factory.create(path, List.of());
+      try {
+        for (RowChanges.ChangedFile file : sorted) {
+          writeRows(writer, file);
+        }
+        long unused = writer.finish();
+      } catch (IOException | RuntimeException e) {
+        writer.abandon();
+        throw e;
+      }
+      written = writer.description();
+    } catch (IOException e) {
+      throw HdfsAccess.failed("write", path, e);
+    }
+    return FileMetadata.deleteFileBuilder(first.spec())
+        .ofPositionDeletes()
+        .withPath(written.location())
+        .withFormat(written.format())
+        .withPartition(first.file().partition())
+        .withFileSizeInBytes(written.fileSizeInBytes())
+        .withMetrics(
+            new Metrics(
+                written.recordCount(),
+                null,
+                null,
+                null,
+                null,
+                written.lowerBounds(),
+                written.upperBounds()))
+        .withReferencedDataFile(files.size() == 1 ? first.file().location() : null)
+        .build();
+  }
+
+  private void writeRows(IcebergFileWriter writer, RowChanges.ChangedFile file) throws IOException {
+    RowColumn dataFile =
+        RowColumn.of(
+            Literals.toVector(
+                new Literal(DataType.STRING, file.task().file().location()), BATCH_ROWS));
+    int[] rows = IntStream.range(0, BATCH_ROWS).toArray();
+    int[] removedRows = new int[BATCH_ROWS];
+    long[] positions = new long[BATCH_ROWS];
+    for (BatchIterator batches = file.removedRows().getBatchIterator(); batches.hasNext(); ) {
+      write.caller().cancellation().check();
+      int count = batches.nextBatch(removedRows);
+      for (int i = 0; i < count; i++) {
+        positions[i] = removedRows[i];
+      }
+      writer.write(
+          new RowColumn[] {dataFile, RowColumn.of(new LongVector(count, null, positions))},
+          rows,
+          count);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.storage.iceberg.IcebergSnapshot;
+import org.apache.iceberg.TableProperties;
+
+/** The statements that change rows. Iceberg has table properties for each of them. */
+public enum RowChangeKind {
+  UPDATE(TableProperties.UPDATE_MODE, TableProperties.UPDATE_ISOLATION_LEVEL),
+  DELETE(TableProperties.DELETE_MODE, TableProperties.DELETE_ISOLATION_LEVEL),
+  MERGE(TableProperties.MERGE_MODE, TableProperties.MERGE_ISOLATION_LEVEL);
+
+  private final String modeProperty;
+  private final String isolationProperty;
+
+  RowChangeKind(String modeProperty, String isolationProperty) {
+    this.modeProperty = modeProperty;
+    this.isolationProperty = isolationProperty;
+  }
+
+  /**
+   * Returns whether the statement rewrites the data files of the changed rows instead of adding
+   * delete files. That is Iceberg's default, and format version 1 has no other way.
+   */
+  public boolean isCopyOnWrite(IcebergSnapshot table) {
+    return table.metadata().formatVersion() < 2
+        || !"merge-on-read".equalsIgnoreCase(table.metadata().property(modeProperty, "").trim());
+  }
+
+  /** Returns whether rows that others have added meanwhile are a conflict, which is the default. */
+  boolean isSerializable(IcebergSnapshot table) {
+    return !"snapshot".equalsIgnoreCase(table.metadata().property(isolationProperty, "").trim());
+  }
+}

@@ -1,0 +1,215 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.memory.MemoryContext;
+import io.nyala.spi.source.FileReference;
+import io.nyala.spi.source.IcebergFile;
+import io.nyala.spi.source.ScanSpec;
+import io.nyala.storage.iceberg.IcebergTables;
+import io.nyala.storage.iceberg.ScannedFile;
+import io.nyala.storage.iceberg.files.ChangedPositions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.OverwriteFiles;
+import org.apache.iceberg.RowDelta;
+import org.apache.iceberg.expressions.Expression;
+import org.apache.iceberg.util.ContentFileUtil;
+import org.apache.iceberg.util.DataFileSet;
+import org.apache.iceberg.util.DeleteFileSet;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Removes the old rows of UPDATE, DELETE or MERGE, and commits that together with the new rows. A
+ * data file that loses all its rows is dropped. For other files, the table's mode decides:
+ *
+ * <ul>
+ *   <li>Merge-on-read adds position delete files, or deletion vectors in format version 3.
+ *   <li>Copy-on-write replaces the files. The caller copies their remaining rows with a second
+ *       query over {@link #filesToCopy}.
+ * </ul>
+ */
+public final class RowChanges {
+  /** A data file with the positions of the rows that the statement removes from it. */
+  record ChangedFile(FileScanTask task, RoaringBitmap removedRows) {}
+
+  private final IcebergTableWrite write;
+  private final RowChangeKind kind;
+
+  /** Selects all rows that the statement may have read. Only changes of these rows conflict. */
+  private final Expression readRows;
+
+  private final List<FileScanTask> emptiedFiles = new ArrayList<>();
+  private final List<ChangedFile> partlyChangedFiles = new ArrayList<>();
+  private final long changedRowCount;
+  private @Nullable String temporaryVectors;
+
+  RowChanges(
+      IcebergTableWrite write,
+      ChangedPositions positions,
+      List<ScanSpec> scans,
+      RowChangeKind kind) {
+    Map<String, RoaringBitmap> removedRows = positions.removedRows();
+    this.write = write;
+    this.kind = kind;
+    this.readRows = IcebergTables.filterOf(write.state(), scans);
+    this.changedRowCount =
+        positions.insertedRowCount()
+            + removedRows.values().stream().mapToLong(RoaringBitmap::getLongCardinality).sum();
+    if (!removedRows.isEmpty()) {
+      findChangedFiles(removedRows);
+    }
+  }
+
+  private void findChangedFiles(Map<String, RoaringBitmap> removedRows) {
+    for (FileScanTask task : write.services().tables().tasks(write.state(), readRows)) {
+      RoaringBitmap rows = removedRows.get(task.file().location());
+      if (rows != null && rows.getLongCardinality() == task.file().recordCount()) {
+        emptiedFiles.add(task);
+      } else if (rows != null) {
+        partlyChangedFiles.add(new ChangedFile(task, rows));
+      }
+    }
+    if (emptiedFiles.size() + partlyChangedFiles.size() != removedRows.size()) {
+      throw new NyalaException(
+          ErrorCode.CORRUPT_FILE,
+          "The manifests of the Iceberg table "
+              + write.name()
+              + " do not list each changed data file exactly once. Rewrite the table with INSERT OVERWRITE");
+    }
+  }
+
+  /** Returns the number of rows that the statement inserts, updates or deletes. */
+  public long changedRowCount() {
+    return changedRowCount;
+  }
+
+  /** Returns whether rows must be copied before the commit. */
+  public boolean needsCopy() {
+    return kind.isCopyOnWrite(write.state()) && !partlyChangedFiles.isEmpty();
+  }
+
+  /**
+   * Returns the changed files for a scan that must copy their remaining rows. The removed rows
+   * reach the executors as deletion vectors in a temporary file.
+   */
+  public List<ScannedFile> filesToCopy(ScanSpec scan) {
+    String path = write.newFilePath("", "-temporary.puffin");
+    temporaryVectors = path;
+    Map<String, DeleteFile> vectors = new HashMap<>();
+    new DeletionVectorFile(write)
+        .write(path, partlyChangedFiles, file -> List.of())
+        .forEach(vector -> vectors.put(vector.referencedDataFile(), vector));
+    FileStatus status = Objects.requireNonNull(write.hdfs().statusOrNull(new Path(path)), path);
+    FileReference reference =
+        new FileReference(path, 0, status.getLen(), status.getModificationTime());
+    return write
+        .services()
+        .tables()
+        .describe(write.state(), scan, tasks(partlyChangedFiles))
+        .stream()
+        .map(
+            file -> {
+              DeleteFile vector = vectors.get(file.rows().recordedPath());
+              return file.with(
+                  new IcebergFile.DeletionVector(
+                      reference,
+                      vector.contentOffset(),
+                      vector.contentSizeInBytes(),
+                      vector.recordCount()));
+            })
+        .toList();
+  }
+
+  private static List<FileScanTask> tasks(List<ChangedFile> files) {
+    return files.stream().map(ChangedFile::task).toList();
+  }
+
+  /**
+   * Writes the delete files, if any, and commits.
+   *
+   * @param memory charged with earlier deletes while they are merged into deletion vectors
+   * @param beforeCommit runs when all files are written
+   */
+  public void commit(MemoryContext memory, Runnable beforeCommit) {
+    if (temporaryVectors != null) {
+      write.deleteUnusedFile(temporaryVectors);
+    }
+    if (changedRowCount == 0) {
+      return;
+    }
+    if (kind.isCopyOnWrite(write.state())) {
+      beforeCommit.run();
+      write.commit(this::overwriteOfChangedFiles);
+      return;
+    }
+    boolean usesVectors = write.state().metadata().formatVersion() >= 3;
+    List<DeleteFile> newDeletes;
+    if (partlyChangedFiles.isEmpty()) {
+      newDeletes = List.of();
+    } else if (usesVectors) {
+      newDeletes =
+          new DeletionVectorFile(write).writeWithEarlierDeletes(partlyChangedFiles, memory);
+    } else {
+      newDeletes = new PositionDeleteFiles(write).write(partlyChangedFiles);
+    }
+    DeleteFileSet obsoleteDeletes = fileScopedDeletes(emptiedFiles);
+    if (usesVectors) {
+      obsoleteDeletes.addAll(fileScopedDeletes(tasks(partlyChangedFiles)));
+    }
+    beforeCommit.run();
+    write.commit(() -> rowDelta(newDeletes, obsoleteDeletes));
+  }
+
+  private OverwriteFiles overwriteOfChangedFiles() {
+    List<FileScanTask> replaced = new ArrayList<>(emptiedFiles);
+    replaced.addAll(tasks(partlyChangedFiles));
+    OverwriteFiles overwrite =
+        write
+            .table()
+            .newOverwrite()
+            .deleteFiles(
+                DataFileSet.of(replaced.stream().map(FileScanTask::file).toList()),
+                fileScopedDeletes(replaced))
+            .conflictDetectionFilter(readRows)
+            .validateNoConflictingDeletes();
+    write.newDataFiles().forEach(overwrite::addFile);
+    write.readSnapshotId().ifPresent(overwrite::validateFromSnapshot);
+    return kind.isSerializable(write.state()) ? overwrite.validateNoConflictingData() : overwrite;
+  }
+
+  private RowDelta rowDelta(List<DeleteFile> newDeletes, DeleteFileSet obsoleteDeletes) {
+    RowDelta delta =
+        write
+            .table()
+            .newRowDelta()
+            .conflictDetectionFilter(readRows)
+            .validateDataFilesExist(
+                partlyChangedFiles.stream().map(file -> file.task().file().location()).toList())
+            .validateDeletedFiles()
+            .validateNoConflictingDeleteFiles();
+    write.newDataFiles().forEach(delta::addRows);
+    emptiedFiles.forEach(task -> delta.removeRows(task.file()));
+    newDeletes.forEach(delta::addDeletes);
+    obsoleteDeletes.forEach(delta::removeDeletes);
+    write.readSnapshotId().ifPresent(delta::validateFromSnapshot);
+    return kind.isSerializable(write.state()) ? delta.validateNoConflictingDataFiles() : delta;
+  }
+
+  /** Returns the delete files that apply to one of the given data files and to no other. */
+  private static DeleteFileSet fileScopedDeletes(List<FileScanTask> files) {
+    return DeleteFileSet.of(
+        files.stream()
+            .flatMap(task -> task.deletes().stream())
+            .filter(ContentFileUtil::isFileScoped)
+            .toList());
+  }
+}

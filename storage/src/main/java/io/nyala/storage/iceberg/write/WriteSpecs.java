@@ -1,0 +1,247 @@
+package io.nyala.storage.iceberg.write;
+
+import io.nyala.spi.catalog.Column;
+import io.nyala.spi.catalog.StorageFormat;
+import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.error.ErrorCode;
+import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessDecision;
+import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.StatisticsSpec;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.spi.type.DataType;
+import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.format.OutputCompression;
+import io.nyala.storage.iceberg.IcebergTypes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.hadoop.fs.Path;
+import org.apache.iceberg.MetadataColumns;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.PartitionSpecParser;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.SchemaParser;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.TableUtil;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+
+/** Describes writes to Iceberg tables for the planner and the executors. */
+final class WriteSpecs {
+  /** Largest number of partitions that one task writes. */
+  private static final int MAX_PARTITIONS_PER_TASK = 100_000;
+
+  /** The names under which Nyala's file writers know Iceberg's table properties. */
+  private static final Map<String, String> WRITER_PROPERTIES =
+      Map.of(
+          TableProperties.PARQUET_COMPRESSION, "parquet.compression",
+          TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES, "parquet.block.size",
+          TableProperties.PARQUET_PAGE_SIZE_BYTES, "parquet.page.size",
+          TableProperties.ORC_COMPRESSION, "orc.compress",
+          TableProperties.ORC_STRIPE_SIZE_BYTES, "orc.stripe.size",
+          TableProperties.ORC_BLOOM_FILTER_COLUMNS, "orc.bloom.filter.columns",
+          TableProperties.ORC_BLOOM_FILTER_FPP, "orc.bloom.filter.fpp");
+
+  private static final Pattern TRANSFORM =
+      Pattern.compile("(bucket|truncate)\\[([0-9]+)]|(year|month|day|hour)");
+
+  private final TableName name;
+  private final Table table;
+  private final String dataDirectory;
+
+  WriteSpecs(TableName name, Table table) {
+    this.name = name;
+    this.table = table;
+    this.dataDirectory =
+        new Path(table.locationProvider().newDataLocation("file")).getParent().toString();
+  }
+
+  /** Returns the directory for new files. It is always below the table's location. */
+  String dataDirectory() {
+    return dataDirectory;
+  }
+
+  long targetFileBytes() {
+    String value = table.properties().get(TableProperties.WRITE_TARGET_FILE_SIZE_BYTES);
+    if (value == null) {
+      return TableProperties.WRITE_TARGET_FILE_SIZE_BYTES_DEFAULT;
+    }
+    if (!value.trim().matches("[1-9][0-9]{0,17}")) {
+      throw invalidPropertyError(TableProperties.WRITE_TARGET_FILE_SIZE_BYTES, "a number of bytes");
+    }
+    return Long.parseLong(value.trim());
+  }
+
+  /**
+   * Describes a write of data files.
+   *
+   * @throws NyalaException NOT_SUPPORTED for a column or partition field that cannot be written
+   */
+  WriteSpec forRows(IcebergWrite.Rows rows, Optional<AccessDecision> decision) {
+    Schema schema = table.schema();
+    if (rows != IcebergWrite.Rows.NEW && TableUtil.supportsRowLineage(table)) {
+      schema = MetadataColumns.schemaWithRowLineage(schema);
+    }
+    return describe(
+        schema, table.spec(), format(TableProperties.DEFAULT_FILE_FORMAT), rows, decision);
+  }
+
+  /** Describes a write of position delete files. */
+  WriteSpec forPositionDeletes() {
+    String property =
+        table.properties().containsKey(TableProperties.DELETE_DEFAULT_FILE_FORMAT)
+            ? TableProperties.DELETE_DEFAULT_FILE_FORMAT
+            : TableProperties.DEFAULT_FILE_FORMAT;
+    return describe(
+        new Schema(MetadataColumns.DELETE_FILE_PATH, MetadataColumns.DELETE_FILE_POS),
+        PartitionSpec.unpartitioned(),
+        format(property),
+        IcebergWrite.Rows.NEW,
+        Optional.empty());
+  }
+
+  private WriteSpec describe(
+      Schema schema,
+      PartitionSpec spec,
+      StorageFormat.Kind format,
+      IcebergWrite.Rows rows,
+      Optional<AccessDecision> decision) {
+    List<Column> columns = IcebergTypes.columns(schema);
+    for (Column column : columns) {
+      if (column.type().kind() == TypeKind.UNSUPPORTED) {
+        throw notWritableError(
+            "its column "
+                + column.name()
+                + " has the type "
+                + column.type().hiveName()
+                + ", which SQL lacks");
+      }
+    }
+    List<Column> partitionColumns = new ArrayList<>();
+    List<IcebergWrite.PartitionFunction> functions = new ArrayList<>();
+    for (int i = 0; i < spec.fields().size(); i++) {
+      Type type = spec.partitionType().fields().get(i).type();
+      IcebergWrite.PartitionFunction function = partitionFunction(schema, spec.fields().get(i));
+      functions.add(function);
+      // day() is a DATE in Iceberg's schema, but its function returns the number of the day
+      boolean isInteger = function.column() < 0 || function.name().equals("iceberg_day");
+      partitionColumns.add(
+          new Column("partition " + i, isInteger ? DataType.INT : IcebergTypes.of(type), ""));
+    }
+    return new WriteSpec(
+        name,
+        dataDirectory,
+        dataDirectory,
+        new StorageFormat(format, "", "", "", Map.of()),
+        columns,
+        "",
+        partitionColumns,
+        Optional.empty(),
+        writerProperties(schema),
+        MAX_PARTITIONS_PER_TASK,
+        /* overwrite= */ false,
+        StatisticsSpec.NONE,
+        decision,
+        Optional.empty(),
+        Optional.of(
+            new IcebergWrite(
+                SchemaParser.toJson(schema),
+                PartitionSpecParser.toJson(spec),
+                functions,
+                rows,
+                targetFileBytes())));
+  }
+
+  private IcebergWrite.PartitionFunction partitionFunction(Schema schema, PartitionField field) {
+    String transform = field.transform().toString();
+    if (field.transform().isVoid()) {
+      return IcebergWrite.PartitionFunction.ALWAYS_NULL;
+    }
+    int column = schema.columns().indexOf(schema.findField(field.sourceId()));
+    if (column < 0) {
+      throw notWritableError("it is partitioned by a field of a struct");
+    }
+    if (field.transform().isIdentity()) {
+      return new IcebergWrite.PartitionFunction(column, "", 0);
+    }
+    Matcher known = TRANSFORM.matcher(transform);
+    if (!known.matches()) {
+      throw notWritableError("its partition transform " + transform + " is unknown");
+    }
+    return known.group(1) == null
+        ? new IcebergWrite.PartitionFunction(column, "iceberg_" + transform, 0)
+        : new IcebergWrite.PartitionFunction(
+            column, "iceberg_" + known.group(1), Integer.parseInt(known.group(2)));
+  }
+
+  private StorageFormat.Kind format(String property) {
+    return switch (table
+        .properties()
+        .getOrDefault(property, "parquet")
+        .trim()
+        .toLowerCase(Locale.ROOT)) {
+      case "parquet" -> StorageFormat.Kind.PARQUET;
+      case "orc" -> StorageFormat.Kind.ORC;
+      case "avro" -> StorageFormat.Kind.AVRO;
+      default -> throw invalidPropertyError(property, "parquet, orc or avro");
+    };
+  }
+
+  /** Returns the table properties that the file writers and the metrics depend on. */
+  private Map<String, String> writerProperties(Schema schema) {
+    Map<String, String> translated = new HashMap<>();
+    table
+        .properties()
+        .forEach(
+            (key, value) -> {
+              if (WRITER_PROPERTIES.containsKey(key)) {
+                translated.put(WRITER_PROPERTIES.get(key), value);
+              } else if (key.startsWith("write.metadata.metrics.")) {
+                translated.put(key, value);
+              }
+            });
+    for (Types.NestedField column : schema.columns()) {
+      String hasFilter =
+          table
+              .properties()
+              .get(TableProperties.PARQUET_BLOOM_FILTER_COLUMN_ENABLED_PREFIX + column.name());
+      if (hasFilter != null) {
+        translated.put(
+            "parquet.bloom.filter.enabled#" + column.name().toLowerCase(Locale.ROOT), hasFilter);
+      }
+    }
+    String avroCodec =
+        table
+            .properties()
+            .getOrDefault(
+                TableProperties.AVRO_COMPRESSION, TableProperties.AVRO_COMPRESSION_DEFAULT);
+    translated.put(
+        OutputCompression.AVRO_CODEC,
+        Map.of("gzip", "deflate", "zstd", "zstandard")
+            .getOrDefault(avroCodec.toLowerCase(Locale.ROOT), avroCodec));
+    return translated;
+  }
+
+  private NyalaException invalidPropertyError(String property, String expected) {
+    return notWritableError(
+        "its property "
+            + property
+            + " is '"
+            + table.properties().get(property)
+            + "'. Set it to "
+            + expected);
+  }
+
+  private NyalaException notWritableError(String reason) {
+    return new NyalaException(
+        ErrorCode.NOT_SUPPORTED, "The Iceberg table " + name + " cannot be written: " + reason);
+  }
+}

@@ -1,0 +1,102 @@
+package io.nyala.storage.parquet;
+
+import io.nyala.spi.type.DataType.DecimalType;
+import io.nyala.spi.type.TypeKind;
+import io.nyala.storage.format.IcebergField;
+import java.util.List;
+import org.apache.parquet.schema.ColumnOrder;
+import org.apache.parquet.schema.GroupType;
+import org.apache.parquet.schema.LogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.TimeUnit;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.PrimitiveType;
+import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
+import org.apache.parquet.schema.Type;
+import org.apache.parquet.schema.Types;
+
+/** Creates the schemas of Iceberg's Parquet files, by appendix A of its table specification. */
+final class IcebergParquetSchemas {
+  private static final int MAX_INT32_DIGITS = 9;
+  private static final int MAX_INT64_DIGITS = 18;
+
+  private IcebergParquetSchemas() {}
+
+  static MessageType table(List<IcebergField> columns) {
+    return new MessageType("table", fields(columns));
+  }
+
+  private static List<Type> fields(List<IcebergField> fields) {
+    return fields.stream().map(IcebergParquetSchemas::field).toList();
+  }
+
+  private static Type field(IcebergField field) {
+    Type.Repetition repetition =
+        field.isRequired() ? Type.Repetition.REQUIRED : Type.Repetition.OPTIONAL;
+    if (!field.type().isNested()) {
+      return primitive(field, repetition).withId(field.id());
+    }
+    Type[] children = fields(field.children()).toArray(new Type[0]);
+    Types.GroupBuilder<GroupType> group = Types.buildGroup(repetition).id(field.id());
+    switch (field.type().kind()) {
+      case ARRAY ->
+          group
+              .as(LogicalTypeAnnotation.listType())
+              .addField(Types.repeatedGroup().addFields(children).named("list"));
+      case MAP ->
+          group
+              .as(LogicalTypeAnnotation.mapType())
+              .addField(Types.repeatedGroup().addFields(children).named("key_value"));
+      default -> group.addFields(children);
+    }
+    return group.named(field.name());
+  }
+
+  private static PrimitiveType primitive(IcebergField field, Type.Repetition repetition) {
+    Types.PrimitiveBuilder<PrimitiveType> column = Types.primitive(physicalType(field), repetition);
+    switch (field.type().kind()) {
+      case DATE -> column.as(LogicalTypeAnnotation.dateType());
+      case STRING -> column.as(LogicalTypeAnnotation.stringType());
+      case BINARY -> column.length(field.fixedLength());
+      // readers before Parquet 1.18 do not know the library's default order of these types
+      case FLOAT, DOUBLE -> column.columnOrder(ColumnOrder.typeDefined());
+      case TIMESTAMP, TIMESTAMPLOCALTZ ->
+          column.as(
+              LogicalTypeAnnotation.timestampType(
+                  field.type().kind() == TypeKind.TIMESTAMPLOCALTZ,
+                  field.hasNanoseconds() ? TimeUnit.NANOS : TimeUnit.MICROS));
+      case DECIMAL -> {
+        DecimalType decimal = (DecimalType) field.type();
+        column.as(LogicalTypeAnnotation.decimalType(decimal.scale(), decimal.precision()));
+        if (decimal.precision() > MAX_INT64_DIGITS) {
+          column.length(ParquetSchemas.decimalBytes(decimal.precision()));
+        }
+      }
+      default -> {
+        // the physical type is sufficient
+      }
+    }
+    return column.named(field.name());
+  }
+
+  private static PrimitiveTypeName physicalType(IcebergField field) {
+    if (field.type() instanceof DecimalType decimal) {
+      if (decimal.precision() <= MAX_INT32_DIGITS) {
+        return PrimitiveTypeName.INT32;
+      }
+      return decimal.precision() <= MAX_INT64_DIGITS
+          ? PrimitiveTypeName.INT64
+          : PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY;
+    }
+    return switch (field.type().kind()) {
+      case BOOLEAN -> PrimitiveTypeName.BOOLEAN;
+      case INT, DATE -> PrimitiveTypeName.INT32;
+      case BIGINT, TIMESTAMP, TIMESTAMPLOCALTZ -> PrimitiveTypeName.INT64;
+      case FLOAT -> PrimitiveTypeName.FLOAT;
+      case DOUBLE -> PrimitiveTypeName.DOUBLE;
+      default ->
+          field.fixedLength() > 0
+              ? PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY
+              : PrimitiveTypeName.BINARY;
+    };
+  }
+}

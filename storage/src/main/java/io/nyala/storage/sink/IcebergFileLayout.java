@@ -1,0 +1,137 @@
+package io.nyala.storage.sink;
+
+import io.nyala.spi.expression.ByteString;
+import io.nyala.spi.source.IcebergWrite;
+import io.nyala.spi.source.KeyedWrite;
+import io.nyala.spi.source.WriteSpec;
+import io.nyala.spi.vector.LongVector;
+import io.nyala.storage.format.FileWriter;
+import io.nyala.storage.format.RowColumn;
+import io.nyala.storage.iceberg.files.ChangedPositions;
+import io.nyala.storage.iceberg.files.IcebergFileFactory;
+import io.nyala.storage.iceberg.files.IcebergFileWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.UUID;
+import org.apache.hadoop.fs.Path;
+
+/**
+ * The files of an Iceberg table. They are written to their final paths, because readers find only
+ * the files that a commit has listed. A partition has one slot. For UPDATE, DELETE and MERGE the
+ * layout also collects the positions of the changed rows.
+ */
+final class IcebergFileLayout implements FileLayout {
+  /** Number of batches after which the memory of the positions is measured again. */
+  private static final int MEASURE_INTERVAL = 32;
+
+  private final WriteSpec write;
+  private final IcebergFileFactory factory;
+  private final ChangedPositions positions;
+  private final String filePrefix;
+
+  /** All files that were begun. Read by other threads only after the sink has ended. */
+  private final List<Path> paths = new ArrayList<>();
+
+  /** Descriptions of the completed files, which several threads add. */
+  private final List<ByteString> completedFiles = Collections.synchronizedList(new ArrayList<>());
+
+  private long batches;
+  private long positionBytes;
+
+  IcebergFileLayout(WriteSpec write, IcebergFileFactory factory, String queryId) {
+    this.write = write;
+    this.factory = factory;
+    this.positions = new ChangedPositions(write.table());
+    this.filePrefix = StagingSink.filePrefix(queryId) + UUID.randomUUID() + "-";
+  }
+
+  @Override
+  public int slots() {
+    return 1;
+  }
+
+  @Override
+  public List<int[]> assign(RowColumn[] columns, int[] partitionOf, int size) {
+    int[] slots = new int[size];
+    if (write.iceberg().orElseThrow().changesRows()) {
+      RowColumn[] changes =
+          Arrays.copyOfRange(
+              columns, columns.length - IcebergWrite.CHANGE_COLUMNS.size(), columns.length);
+      positions.add(changes, size);
+      if (batches++ % MEASURE_INTERVAL == 0) {
+        positionBytes = positions.retainedBytes();
+      }
+      long[] operations = ((LongVector) changes[0].values()).values();
+      for (int row = 0; row < size; row++) {
+        long operation = operations[changes[0].position(row)];
+        slots[row] = operation == KeyedWrite.INSERT || operation == KeyedWrite.UPDATE ? 0 : NO_SLOT;
+      }
+    }
+    return List.of(slots);
+  }
+
+  @Override
+  public RowColumn[] columns(int slot, RowColumn[] all) {
+    return Arrays.copyOf(all, write.columns().size());
+  }
+
+  @Override
+  public String nextFileName(int slot) {
+    return filePrefix + paths.size() + factory.extension();
+  }
+
+  @Override
+  public Path path(Path sinkDirectory, DynamicPartitions.Partition partition, String fileName) {
+    String directory = factory.partitionDirectory(partition.dynamicValues());
+    return new Path(
+        write.stagingLocation() + "/" + (directory.isEmpty() ? "" : directory + "/") + fileName);
+  }
+
+  @Override
+  public OptionalInt bucket(int slot) {
+    return OptionalInt.empty();
+  }
+
+  @Override
+  public FileWriter open(int slot, DynamicPartitions.Partition partition, Path file)
+      throws IOException {
+    paths.add(file);
+    return factory.create(file, partition.dynamicValues());
+  }
+
+  @Override
+  public boolean hasOneFilePerSlot() {
+    return false;
+  }
+
+  @Override
+  public long targetFileBytes() {
+    return factory.targetFileBytes();
+  }
+
+  @Override
+  public long retainedBytes() {
+    return positionBytes;
+  }
+
+  @Override
+  public void onCompleted(FileWriter writer) {
+    completedFiles.add(factory.encodeForReport((IcebergFileWriter) writer));
+  }
+
+  @Override
+  public List<ByteString> icebergRecords() {
+    List<ByteString> records = new ArrayList<>(completedFiles);
+    records.addAll(positions.encodeForReport());
+    return records;
+  }
+
+  @Override
+  public List<Path> pathsToDelete(Path sinkDirectory) {
+    return List.copyOf(paths);
+  }
+}
