@@ -44,13 +44,13 @@ import org.slf4j.LoggerFactory;
  * transaction. So there is nothing to recover: the metastore aborts the transaction of a dead
  * coordinator, and its cleaner removes the directories.
  *
- * <p>Tasks do not write into these directories themselves. An executor that was given up for lost
+ * <p>Tasks do not write into these directories themselves. An executor that the coordinator considers lost
  * could otherwise add a file after the commit.
  */
 final class AcidCommit implements StagedWrite {
   private static final Logger LOG = LoggerFactory.getLogger(AcidCommit.class);
 
-  /** Content of the only file of a base without rows, as Hive's TRUNCATE writes it. */
+  /** Content of the only file in a base directory without rows, as Hive's TRUNCATE writes it. */
   private static final String TRUNCATED =
       "{\"thisFileVersion\":\"0\",\"dataFormat\":\"truncated\"}";
 
@@ -66,7 +66,7 @@ final class AcidCommit implements StagedWrite {
 
   private boolean ended;
 
-  /** A directory of the write, with the staged files that belong into it. */
+  /** A directory of the write, with the staged files to move into it. */
   private record Directory(Path path, List<WrittenFile> files, boolean keyed) {}
 
   AcidCommit(
@@ -118,7 +118,8 @@ final class AcidCommit implements StagedWrite {
 
   private void publish(List<List<PartitionFiles>> placed, List<SinkReport> reports) {
     requireSeparate(placed);
-    // after an abort the metastore may forget the write id, and new files would count as committed
+    // Checks that the transaction is still open. After an abort the metastore may discard the write
+    // id, and readers would then treat new files as committed.
     boolean unused =
         cancellation.runInterruptibly(
             () -> {
@@ -175,7 +176,7 @@ final class AcidCommit implements StagedWrite {
   }
 
   /**
-   * Names the partitions to the transaction before they get files, so that these are cleaned up.
+   * Registers the partitions with the transaction and adds the new ones to the metastore. This precedes the file moves, so that the metastore's cleaner finds the files after an abort.
    */
   private void register(AcidTarget target, List<PartitionFiles> partitions) {
     if (target.destination().isDynamic() && !partitions.isEmpty()) {
@@ -234,7 +235,7 @@ final class AcidCommit implements StagedWrite {
     Set<String> names = new HashSet<>();
     for (WrittenFile file : directory.files()) {
       Path target = new Path(directory.path(), new Path(file.fileName()).getName());
-      // a rename may replace a file on other file systems than HDFS
+      // Rejects duplicate names, because outside HDFS a rename may replace an existing file.
       if (!names.add(file.fileName()) || !hdfs.rename(new Path(file.stagingPath()), target)) {
         throw new NyalaException(
             ErrorCode.STORAGE_ERROR,
@@ -251,7 +252,7 @@ final class AcidCommit implements StagedWrite {
     }
   }
 
-  /** Updates the statistics. Hive must not believe the old ones once the rows are committed. */
+  /** Updates the statistics. Hive must not treat the old statistics as accurate once the rows are committed. */
   private void describe(AcidTarget target, List<PartitionFiles> partitions, SinkReport report) {
     TableSnapshot table = target.destination().table();
     Map<String, Growth> growth = new LinkedHashMap<>();

@@ -42,7 +42,7 @@ final class AcidTarget {
    * The files that a write adds to one partition.
    *
    * @param isNew whether the metastore does not have the partition yet
-   * @param directories the files by the name of their directory; a base can be empty
+   * @param directories the files by the name of their directory; the base directory of an overwrite can have no files
    */
   record PartitionFiles(
       String name, String location, boolean isNew, Map<String, List<WrittenFile>> directories) {}
@@ -71,7 +71,7 @@ final class AcidTarget {
   }
 
   /**
-   * Returns the name that follows from a partition's values. Changed rows of a directory such as
+   * Returns the canonical name of a partition, built from its typed values. Changed rows of a directory such as
    * {@code month=01} are staged as {@code month=1}, and must return to their own partition.
    */
   private String nameByValues(PartitionSnapshot partition) {
@@ -162,7 +162,7 @@ final class AcidTarget {
     return file.fileName().startsWith(WriteNames.deleteDelta(writeId(), keys.statement()) + "/");
   }
 
-  /** Returns the changes of column statistics. The stored ones are estimates, so all are merged. */
+  /** Returns the changes of column statistics. Stored statistics of transactional tables are only estimates, so the new values of every column are merged, whether the stored ones are accurate or not. */
   List<StatisticsDelta> columnChanges(SinkReport report) {
     Set<String> columns = table.columns().stream().map(Column::name).collect(Collectors.toSet());
     return ChangePlanner.columnChanges(

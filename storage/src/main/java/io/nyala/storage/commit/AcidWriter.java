@@ -31,18 +31,13 @@ import java.util.stream.Collectors;
  * Thread-safe; blocks on metastore and NameNode.
  *
  * <p>A statement reads its targets only after it holds their locks, so it sees the result of every
- * writer for which it has waited. The write ids must be in the same order: a compaction would drop
- * the key of a deleted row that a higher write id has inserted, and a base hides only lower write
- * ids. So a statement never sees a higher write id than its own. If a write with a higher id has
- * got ahead, the statement begins again with a new transaction. Only updates and overwrites that
- * INSERTs have passed go on, and these INSERTs count as later writes: a steady stream of them would
- * otherwise keep the statement waiting for ever.
+ * writer for which it has waited. Write ids must increase in the order in which writers get the locks, for two reasons. A compaction would discard a delete marker for a row that a higher write id has inserted. And the base directory of an overwrite hides only lower write ids. <p>A statement therefore never sees a higher write id than its own. If a write with a higher id has already committed, the statement restarts with a new transaction. The exception is an update or overwrite that only INSERTs have overtaken: it continues and treats those INSERTs as later writes. Otherwise a steady stream of INSERTs would make it restart forever.
  */
 public final class AcidWriter {
   private final WriterTransactions transactions;
   private final Services services;
 
-  /** What the commit of a write uses. */
+  /** The services that are needed to commit a write. */
   public record Services(
       WriteTransactions staging,
       MetastoreCatalog catalog,
@@ -120,7 +115,7 @@ public final class AcidWriter {
             + " ms; run the statement again");
   }
 
-  /** Opens a transaction. Aborts it if the cancellation comes with the metastore's answer. */
+  /** Opens a transaction. Aborts it again if the statement is cancelled just as the metastore responds. */
   private Transaction open(String queryId, String tables, CancellationToken cancellation) {
     List<Transaction> opened = new ArrayList<>();
     try {
@@ -156,7 +151,7 @@ public final class AcidWriter {
         .toList();
   }
 
-  /** Fixes what the statement sees. Returns false if it needs new write ids. */
+  /** Determines the writes that the statement sees. Returns false if the statement must restart with new write ids. */
   private static boolean pin(
       List<Destination> destinations,
       Map<TableName, TableSnapshot> tables,
@@ -173,7 +168,8 @@ public final class AcidWriter {
                         .hasCommitAfter(writeIds.get(to.table().name())))
             .map(Destination::intent)
             .toList();
-    // The metastore reports no conflicts to an INSERT, whose rows a later base would hide.
+    // An overtaken INSERT always restarts. The metastore reports no conflicts for INSERTs, and an
+    // overwrite with a higher write id would hide the inserted rows.
     if (overtaken.contains(Intent.INSERT) || (!overtaken.isEmpty() && transaction.hasConflict())) {
       return false;
     }

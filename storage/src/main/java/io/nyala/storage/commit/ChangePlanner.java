@@ -140,7 +140,7 @@ final class ChangePlanner {
   }
 
   /**
-   * Lists the existing files of all partitions that the write touches, together. The directory of a
+   * Lists the existing files of all partitions that the write touches, in one batch. The directory of a
    * new partition may also have files: dropping a partition of an external table leaves them.
    */
   private static Map<String, List<DataFile>> listExistingFiles(
@@ -284,7 +284,7 @@ final class ChangePlanner {
   record Kept(long rows, Set<String> columns) {}
 
   /**
-   * Returns the changes of column statistics that follow from the planned change. A partition is
+   * Returns the changes of column statistics that result from the planned change. A partition is
    * left out if its existing rows were not counted, or if statistics were not gathered for all of
    * its new rows.
    */

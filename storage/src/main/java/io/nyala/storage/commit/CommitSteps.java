@@ -75,8 +75,7 @@ public final class CommitSteps {
     void updateColumns(TableSnapshot table, List<StatisticsDelta> changes);
 
     /**
-     * Undoes {@link #apply}, whether it ran completely, partly or not at all. Partitions that it
-     * added stay if others have created files in them. Idempotent.
+     * Undoes {@link #apply}, whether it ran completely, partly or not at all. An added partition is kept if other writers have created files in it. Idempotent.
      *
      * @param hdfsUser the user who owns the partitions' directories
      */
@@ -240,7 +239,7 @@ public final class CommitSteps {
   /**
    * Returns whether a target's directory was removed after the commit decision, together with all
    * files in it. This happens if somebody drops a table whose writer has died; the other targets
-   * are then completed all the same. False if only the new files are missing, because the files
+   * are then still completed. False if only the new files are missing, because the files
    * that they replace must then stay.
    */
   private static boolean isTargetDropped(TableChange change, HdfsAccess files) {
@@ -271,8 +270,7 @@ public final class CommitSteps {
   /**
    * Returns whether a step after the commit decision can never succeed, so that the write must be
    * undone. This is so if new files are missing, or if HDFS does not let the user perform the step.
-   * It is not so if this process may not impersonate the user at all: that may be a fault of this
-   * host only, and another coordinator can perform the step.
+   * A refused impersonation is not permanent, because it may affect only this host, and another coordinator can perform the step.
    */
   static boolean isPermanentFailure(CommitRecord record, NyalaException failure) {
     return isUndoable(record)
@@ -282,8 +280,7 @@ public final class CommitSteps {
   }
 
   /**
-   * Returns whether a write can be undone after its commit decision. Records of the service's own
-   * user do not say where files of LOAD DATA came from, so these files could not be moved back.
+   * Returns whether a write can be undone after its commit decision. The record of a write by the service user does not contain the original paths of LOAD DATA files, so these files could not be moved back.
    */
   static boolean isUndoable(CommitRecord record) {
     return !record.hdfsUser().isEmpty()
@@ -345,7 +342,7 @@ public final class CommitSteps {
     }
   }
 
-  /** Performs the steps that follow after readers see the new state. */
+  /** Deletes the replaced files and the staging directories, and marks the record as finished. Called after the new state has become visible. */
   void finish(CommitRecord record) {
     faults.reach("storage.commit.before-deletes");
     HdfsAccess files = hdfs.as(record.hdfsUser());
@@ -363,9 +360,7 @@ public final class CommitSteps {
   }
 
   /**
-   * Deletes a replaced file. For a write of a user it first checks that the file exists and is
-   * still the same one: HDFS requires the user's permission even if there is nothing to delete, and
-   * it may have refused the deletion for so long that another file has the path now.
+   * Deletes a replaced file. With impersonation it first checks that the same file still exists, for two reasons. HDFS checks the user's permission even if there is nothing to delete. And if HDFS refused the deletion for a long time, a different file may have the path now.
    */
   private static void delete(ReplacedFile file, HdfsAccess files) {
     Path path = new Path(file.path());

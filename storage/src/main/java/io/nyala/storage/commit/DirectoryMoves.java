@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves directories of tables and partitions that are renamed. The directory is moved first, then
- * the metastore is changed. If one of the two fails, or the coordinator dies in between, the
- * metastore decides: the directory is moved to the location that the metastore has. Until then the
+ * the metastore is changed. If one of the two fails, or the coordinator dies in between, the metastore is authoritative: the directory is moved to the location that the metastore has. Until then the
  * commit directory contains a note file about the move, so that readers do not mistake a missing
  * directory for an empty one. Thread-safe; blocks on metastore and NameNode.
  */
@@ -164,8 +163,7 @@ public final class DirectoryMoves {
 
   /**
    * Moves a directory to the location that the metastore has. The note about the move is deleted
-   * only when a check finds the directory in the right place, as a change may still be under way to
-   * the metastore.
+   * only when a check finds the directory in the right place, because a metastore call may still be in flight.
    *
    * @return whether that location is the new one
    * @throws NyalaException if this is not possible yet
@@ -186,8 +184,8 @@ public final class DirectoryMoves {
     Path to = new Path(move.to());
     boolean atOld = files.statusOrNull(from) != null;
     boolean atNew = files.statusOrNull(to) != null;
-    // if the table still has its old name and only one directory exists, others have created the
-    // table with the new name
+    // If the metastore has both locations but only one directory exists, the move did not take
+    // effect: another statement created the table with the new name.
     boolean moved = hasNew && (!hasOld || (atOld && atNew));
     if (moved && !move.newTableName().equals(move.table())) {
       relocatePartitions(move);

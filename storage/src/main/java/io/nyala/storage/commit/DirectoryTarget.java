@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Represents a directory that is written like a table but is none, for INSERT OVERWRITE DIRECTORY.
+ * Represents the target of INSERT OVERWRITE DIRECTORY as a table.
  * In locks and commit records the directory has a table name that is derived from its path. No
  * database can have such a name, so the directory is never mistaken for a table.
  */
@@ -24,7 +24,7 @@ public final class DirectoryTarget {
   private DirectoryTarget() {}
 
   /**
-   * Returns a table snapshot that stands for a directory.
+   * Returns a table snapshot that represents a directory.
    *
    * @param location in the form that {@code Locations.normalize} returns
    */

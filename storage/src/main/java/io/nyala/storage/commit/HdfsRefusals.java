@@ -18,7 +18,7 @@ public final class HdfsRefusals {
   /**
    * Creates an empty list of refusals.
    *
-   * @param patienceMillis duration after which a refusal counts as lasting
+   * @param patienceMillis duration after which a refusal is considered permanent
    * @param nanoTime a clock like {@link System#nanoTime}
    */
   public HdfsRefusals(long patienceMillis, LongSupplier nanoTime) {
@@ -27,8 +27,7 @@ public final class HdfsRefusals {
   }
 
   /**
-   * Records that HDFS refuses a step of a write, or the removal of a dropped directory. Returns
-   * whether it has done so for long enough to count as lasting.
+   * Records that HDFS refuses a step of a write, or the removal of a dropped directory. Returns whether the refusals have continued long enough to be considered permanent.
    *
    * @param write identifies the write or the directory
    */
@@ -37,7 +36,7 @@ public final class HdfsRefusals {
     return now - firstRefusalNanos.computeIfAbsent(write, first -> now) >= lastingAfterNanos;
   }
 
-  /** Removes a write or a directory from the list after it was settled. */
+  /** Removes a write or a directory from the list after the write or removal has ended. */
   void forget(String write) {
     firstRefusalNanos.remove(write);
   }

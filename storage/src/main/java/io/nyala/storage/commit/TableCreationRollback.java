@@ -33,7 +33,7 @@ public final class TableCreationRollback {
   private final String queryId;
 
   /**
-   * Creates the undo for one statement.
+   * Creates the rollback for one statement.
    *
    * @param editor acts as the user who creates the table
    * @param hdfs accesses HDFS as the same user
@@ -112,7 +112,7 @@ public final class TableCreationRollback {
   }
 
   /**
-   * Looks through all files of a table, at any depth.
+   * Lists the files of a table recursively and collects those that the query has written.
    *
    * @param own receives the files that the query has written
    * @return whether there are no other files; false also if this cannot be determined

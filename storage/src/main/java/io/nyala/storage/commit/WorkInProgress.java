@@ -42,7 +42,7 @@ public final class WorkInProgress {
    * Returns whether the owner still works on a write or a move.
    *
    * @param lockId metastore lock of the table. If it is 0, because locks are turned off, the work
-   *     of another coordinator always counts as alive
+   *     of another coordinator is always considered alive
    */
   boolean isAlive(String owner, String key, long lockId) {
     return owner.equals(coordinator)

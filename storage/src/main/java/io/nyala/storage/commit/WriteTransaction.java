@@ -256,7 +256,7 @@ public final class WriteTransaction implements StagedWrite {
     return new Result(rows, files.size(), bytes, byPartition);
   }
 
-  /** Adds row counts, of which -1 means unknown. */
+  /** Adds two row counts. Returns -1 (unknown) if either count is negative. */
   static long plus(long a, long b) {
     return a < 0 || b < 0 ? -1 : a + b;
   }

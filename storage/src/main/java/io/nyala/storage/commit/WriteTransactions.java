@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins writes to tables and recovers those of coordinators that died. One instance for each
+ * Begins writes to tables and recovers the writes of coordinators that died. A write first stores an intent record in the commit directory. It is "decided" once its commit record is stored, and any coordinator can then complete it. One instance for each
  * coordinator; thread-safe; all methods block on metastore and NameNode.
  *
  * <p>Order of calls: {@link #begin}, then tasks write below {@link
@@ -269,8 +269,7 @@ public final class WriteTransactions {
   }
 
   /**
-   * Undoes a write whose staging directory HDFS refused. No files were taken over yet, so none are
-   * looked for: the user may not even have the permission to do so.
+   * Undoes a write whose staging directory HDFS refused. No LOAD DATA files have been moved yet, so this method does not search for any; the user may lack the permission for that search.
    */
   private void undoRefusedBegin(CommitRecord intent) {
     if (log.beginRollback(intent)) {
@@ -293,8 +292,7 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns the staging directory of a target. Staging directories of users lie directly in the
-   * table's directory and not in a common one, because a common directory would belong to one user
+   * Returns the staging directory of a target. With impersonation it is directly in the table's directory and not in a common parent directory, because a common directory would belong to one user
    * and others could not create anything in it.
    */
   private Path stagingDirectory(Target target, String hdfsUser) {
@@ -324,7 +322,7 @@ public final class WriteTransactions {
 
   /**
    * Checks that nobody has begun to roll the write back. A rollback that begins later renames the
-   * staging directory first, so that a file that is taken too late stays where it is.
+   * staging directory first, so that later calls of {@link #takeOver} fail and leave their files in place.
    */
   void beginTaking(CommitRecord intent) {
     log.requireIntent(intent);
@@ -364,13 +362,13 @@ public final class WriteTransactions {
    * @return false if readers see the new state already
    */
   private boolean withdraw(CommitRecord record) {
-    // otherwise recovery would roll back by the intent record and not by this one
+    // Recovery must roll back with the commit record, so the intent record is removed first.
     log.remove(record, CommitState.INTENT);
     return log.advance(record, CommitState.COMMIT, CommitState.ROLLBACK);
   }
 
   /**
-   * Removes new files from the places where readers would see them, and moves files that were taken
+   * Removes new files from the directories where readers would see them, and moves files that were taken
    * over back to their origin. The staging directory is renamed first, so that a coordinator that
    * still moves files does not find them.
    */
@@ -445,8 +443,7 @@ public final class WriteTransactions {
   }
 
   /**
-   * Refuses transactional tables, which {@link AcidWriter} writes. Files that are placed beside
-   * Hive's directories would bring back deleted rows or be ignored.
+   * Refuses transactional tables, which {@link AcidWriter} writes. Files that are placed beside Hive's base and delta directories would bring back deleted rows or be ignored.
    */
   private static void requireNonTransactional(TableSnapshot table) {
     if (table.transactions() != Transactions.NONE) {
@@ -610,8 +607,7 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns the locks that are needed to finish a write. They are those that it held when it was
-   * planned: exclusive for a table whose files it replaces, shared for others.
+   * Returns the locks that are needed to finish a write, which are the locks that the write originally held: exclusive for a table whose files it replaces, shared for others.
    */
   private static Map<TableName, TableLock> locksForFinish(CommitRecord record) {
     Map<TableName, TableLock> tables = new LinkedHashMap<>();

@@ -14,7 +14,7 @@ import java.util.List;
  * @param maxLineBytes longest line of a text file
  * @param ownOrcDecoders whether Nyala's own decoders read the ORC files that they support; if
  *     false, the ORC library reads all of them
- * @param orcWriterZone time zone of ORC files that do not name one
+ * @param orcWriterZone time zone of ORC files that do not record their writer's time zone
  * @param fileCacheBytes heap for the cache of ORC and Parquet files of an executor; 0 means 10
  *     percent of the heap
  */

@@ -8,10 +8,10 @@ import java.util.List;
  * Settings for writing the files of tables.
  *
  * @param orcStripeBytes stripe size of written ORC files
- * @param orcCompression compression of written ORC files if the table does not name one: ZSTD,
+ * @param orcCompression compression of written ORC files if the table does not specify one: ZSTD,
  *     ZLIB, SNAPPY, LZ4, NONE
  * @param parquetRowGroupBytes row group size of written Parquet files
- * @param parquetCompression compression of written Parquet files if the table does not name one:
+ * @param parquetCompression compression of written Parquet files if the table does not specify one:
  *     ZSTD, SNAPPY, GZIP, LZ4, NONE
  * @param maxOpenWriters number of files that one task attempt keeps open while it writes dynamic
  *     partitions

@@ -20,7 +20,7 @@ public interface BatchFilter {
   @Nullable VectorBatch apply(VectorBatch batch, int columns);
 
   /**
-   * Returns some rows of a batch; null if {@code count} is 0.
+   * Returns the selected rows of a batch; null if {@code count} is 0.
    *
    * @param rows begins with the {@code count} positions of the rows, in ascending order
    */

@@ -32,7 +32,7 @@ public final class FileBytes extends OutputStream {
     size = 0;
   }
 
-  /** Makes room for more bytes and returns the array. {@link #advance} adds them. */
+  /** Ensures capacity for more bytes and returns the array. The caller stores the bytes there and then calls {@link #advance}. */
   public byte[] reserve(int more) {
     if (more > bytes.length - size) {
       if (more > MAX_BYTES - size) {
@@ -94,7 +94,7 @@ public final class FileBytes extends OutputStream {
     writeNumber(magnitude, count);
   }
 
-  /** Returns the length of the shortest two's complement of a 128-bit number. */
+  /** Returns the length in bytes of the shortest two's complement of a 128-bit number. */
   public static int twosComplementLength(long high, long low) {
     long sign = high >> 63;
     int bits =

@@ -11,7 +11,7 @@ import java.util.List;
 public record FileField(String name, int id, Shape shape, List<FileField> children) {
   public static final int NO_ID = -1;
 
-  /** Deepest nesting of a file's schema that is looked at. */
+  /** Maximum nesting depth to which a file's schema is read. */
   public static final int MAX_DEPTH = 64;
 
   public FileField {
@@ -20,9 +20,9 @@ public record FileField(String name, int id, Shape shape, List<FileField> childr
 
   /** How the values are stored. */
   public enum Shape {
-    /** Any value without parts, except those of {@link #FLOAT}. */
+    /** Any primitive type except {@link #FLOAT}. */
     VALUE,
-    /** A number of 32 bits that the format's reader would not widen exactly. */
+    /** A 32-bit floating-point number, which the format's reader would not widen to DOUBLE exactly. */
     FLOAT,
     STRUCT,
     LIST,

@@ -38,7 +38,7 @@ public record RowColumn(FlatVector values, int @org.jspecify.annotations.Nullabl
     return columns;
   }
 
-  /** Returns the flat values of a part of a nested vector, without creating a view. */
+  /** Returns the flat values of a child of a nested vector, without creating a view. */
   public static FlatVector valuesOf(Vector part) {
     if (part instanceof DictionaryVector dictionary) {
       return dictionary.dictionary();
@@ -46,7 +46,7 @@ public record RowColumn(FlatVector values, int @org.jspecify.annotations.Nullabl
     return part instanceof ConstantVector constant ? constant.value() : (FlatVector) part;
   }
 
-  /** Translates a position in a part of a nested vector to one in {@link #valuesOf}. */
+  /** Translates a position in a child of a nested vector to a position in {@link #valuesOf}. */
   public static int positionIn(Vector part, int position) {
     if (part instanceof DictionaryVector dictionary) {
       return dictionary.ids()[position];

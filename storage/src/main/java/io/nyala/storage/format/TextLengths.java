@@ -6,7 +6,7 @@ import io.nyala.spi.type.DataType;
 public final class TextLengths {
   private TextLengths() {}
 
-  /** Returns how many bytes of a text a column of the type keeps. */
+  /** Returns the length in bytes of a string after truncation to the given type. */
   public static int truncatedLength(DataType type, byte[] data, int start, int length) {
     if (type instanceof DataType.VarcharType varchar) {
       return truncatedLength(data, start, length, varchar.length(), false);

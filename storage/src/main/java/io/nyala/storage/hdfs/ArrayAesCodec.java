@@ -14,7 +14,7 @@ import org.apache.hadoop.crypto.JceAesCtrCryptoCodec;
  * AES in counter mode for the HDFS client. It uses the same provider as Hadoop's own Java codec and
  * gives the same result, but takes a fraction of the CPU time. Hadoop's codec passes direct buffers
  * to the cipher, which processes them in pieces of 4 KiB and seldom with the processor's AES
- * instructions. This codec passes arrays as long as Hadoop's buffers.
+ * instructions. This codec passes byte arrays of the same size as Hadoop's buffers.
  */
 public final class ArrayAesCodec extends JceAesCtrCryptoCodec {
   @Override
@@ -36,7 +36,7 @@ public final class ArrayAesCodec extends JceAesCtrCryptoCodec {
   }
 
   /**
-   * Encrypts or decrypts a stream of calls, each continuing where the last one ended. Used by one
+   * Encrypts or decrypts one stream. Each call continues where the previous call ended. Used by one
    * thread at a time.
    */
   private static final class StreamCipher implements Encryptor, Decryptor {
@@ -85,7 +85,7 @@ public final class ArrayAesCodec extends JceAesCtrCryptoCodec {
       try {
         int done = cipher.update(inputBytes, 0, count, outputBytes, 0);
         if (done != count) {
-          throw new IOException("AES gave " + done + " bytes for " + count);
+          throw new IOException("AES returned " + done + " bytes for " + count + " input bytes");
         }
       } catch (GeneralSecurityException e) {
         throw new IOException("AES failed", e);

@@ -83,8 +83,7 @@ public final class CachedFileSystem extends FilterFileSystem {
   }
 
   /**
-   * Returns a decoded column of the file, or null if it is not cached. Its size counts as bytes
-   * found in the cache.
+   * Returns a decoded column of the file, or null if it is not cached. The column's size is added to the cache-hit bytes.
    *
    * @param at offset of the column's stripe or row group in the file
    * @param column number of the column in the file

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one file, taking bytes from the cache if it has them. Missing bytes always come from the
- * same version of the file, even if its path gets another file meanwhile: either the file is open
+ * same version of the file, even if the file is replaced meanwhile. Either the file is open
  * from the start, or its version is checked when it is opened for the first missing byte. Used by
  * one thread at a time.
  */
@@ -49,7 +49,7 @@ final class CachedInput extends InputStream implements Seekable, PositionedReada
   /**
    * Creates a stream that opens the file only when bytes are missing in the cache.
    *
-   * @param opener opens this version of the file, or fails if the path has another one; called at
+   * @param opener opens this version of the file, or fails if the file has been replaced; called at
    *     most once
    * @param hitBytes counts the bytes that are found in the cache
    */

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which decoded columns stay in memory. A column is cached when it is requested for the
- * second time. It replaces other columns only if they were not requested since its previous
- * request. So a table that is read once changes nothing, and a table that is larger than the cache
+ * second time. It evicts only columns that have not been requested since its own previous request. So a table that is read once does not change the cache, and a table that is larger than the cache
  * stays partly cached instead of evicting its own columns. Thread-safe.
  */
 public final class DecodedColumnCache {
@@ -89,8 +88,7 @@ public final class DecodedColumnCache {
   }
 
   /**
-   * Returns the number of bytes that are free or taken by columns that nobody has requested since a
-   * moment. Stops counting at {@code enough}.
+   * Returns the number of bytes that are free or taken by columns that nobody has requested since the request with the number {@code since}. Stops counting at {@code enough}.
    */
   private long reclaimableBytes(long since, long enough) {
     long room = limitBytes - bytes;
@@ -104,7 +102,7 @@ public final class DecodedColumnCache {
   }
 
   /**
-   * Caches a column that was {@linkplain #shouldCache wanted}. It replaces the least recently used
+   * Caches a column that {@link #shouldCache} has accepted. Evicts the least recently used
    * columns.
    */
   synchronized void put(FileVersion file, long at, int column, PackedColumn packed) {

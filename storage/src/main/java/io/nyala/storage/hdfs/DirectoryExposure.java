@@ -43,7 +43,7 @@ public final class DirectoryExposure {
     this.trustedGroups = Set.copyOf(trustedGroups);
   }
 
-  /** Somebody to whom HDFS may grant access: everybody, a group or a user. */
+  /** A principal to which HDFS may grant access: everybody, a group or a user. */
   private record AclPrincipal(AclEntryType kind, String name) {
     private static final AclPrincipal EVERYBODY = new AclPrincipal(AclEntryType.OTHER, "");
 
@@ -58,7 +58,7 @@ public final class DirectoryExposure {
   }
 
   /**
-   * Returns one line for each directory to which somebody else has access. Missing directories are
+   * Returns one line for each directory that is accessible to principals other than the server's user and the trusted groups. Missing directories are
    * ignored.
    */
   public List<String> findExposed(Collection<String> locations) {
@@ -119,8 +119,7 @@ public final class DirectoryExposure {
   }
 
   /**
-   * Returns whether somebody who may enter a directory can read anything in it. A warehouse
-   * directory that everybody may enter counts as closed if each directory in it is closed.
+   * Returns whether a principal with execute permission on a directory can reach its content. False if the directory contains only subdirectories that the principal may not enter, as in a protected warehouse.
    */
   private boolean canReadContents(Path directory, AclPrincipal visitor) throws IOException {
     hdfs.countNameNodeCalls(1);
@@ -167,8 +166,7 @@ public final class DirectoryExposure {
   }
 
   /**
-   * Returns whether somebody may enter a directory, by a permission of their own or by that of
-   * everybody.
+   * Returns whether a principal has execute permission on a directory, through the mode bits or an ACL entry.
    */
   private static boolean mayEnter(AclStatus directory, AclPrincipal visitor) {
     boolean own =

@@ -9,8 +9,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers when HDFS last opened a version of a file for this process, and the parsed footer of
- * the file. The number of entries is limited; the least recently used ones are removed first.
+ * Caches the parsed footer of each file version, and the time at which this process last opened it in HDFS. The number of entries is limited; the least recently used ones are removed first.
  * Thread-safe.
  */
 public final class FileFooterCache {

@@ -133,7 +133,7 @@ public final class HdfsAccess {
   /**
    * If impersonation is on, checks with the NameNode that this process may impersonate users.
    *
-   * @param probe a user whom it should be allowed to impersonate
+   * @param probe a user whom this process should be allowed to impersonate
    * @param patience how long to wait for an HDFS that does not answer yet
    * @throws NyalaException INVALID_CONFIGURATION with the missing keys; STORAGE_ERROR if HDFS does
    *     not answer
@@ -274,7 +274,7 @@ public final class HdfsAccess {
    * Searches everything below a directory, including hidden files. A directory is visited before
    * its content.
    *
-   * @param location the directory; the paths passed to {@code wanted} begin with this text
+   * @param location the directory; the paths passed to {@code wanted} begin with this string
    * @return the first path that {@code wanted} accepts; empty if there is none or the directory
    *     does not exist
    * @throws NyalaException STORAGE_ERROR, also if there are too many files
@@ -359,7 +359,7 @@ public final class HdfsAccess {
    * new directory of the same name does not contain the old files.
    *
    * @return the hidden directory that remains, to be {@linkplain #remove removed} later
-   * @throws NyalaException ACCESS_DENIED or STORAGE_ERROR if the directory still has its name
+   * @throws NyalaException ACCESS_DENIED or STORAGE_ERROR if the directory could not even be renamed
    */
   public Optional<HiddenDirectory> discard(Path directory, boolean purge) {
     if (statusOrNull(directory) == null) {
@@ -442,7 +442,7 @@ public final class HdfsAccess {
     }
   }
 
-  /** Returns whether an exception says that this process may not impersonate the user at all. */
+  /** Returns whether an exception means that this process may not impersonate the user at all. */
   public static boolean isImpersonationRefused(Throwable failure) {
     return UserFileSystem.isImpersonationRefused(failure);
   }

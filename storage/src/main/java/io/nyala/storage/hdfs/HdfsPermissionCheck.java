@@ -11,8 +11,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsAction;
 
 /**
- * Checks in advance whether HDFS will permit the later steps of a statement to a user, because
- * these steps come too late for a refusal. HDFS checks the permissions again when the steps are
+ * Checks in advance whether HDFS will permit the later steps of a statement to a user, because the statement can no longer fail cleanly when these steps run. HDFS checks the permissions again when the steps are
  * done, so a positive answer here grants nothing. Thread-safe; blocks on the NameNode.
  */
 public final class HdfsPermissionCheck {
@@ -30,7 +29,7 @@ public final class HdfsPermissionCheck {
   /**
    * Checks that the user may create files in a directory, which need not exist yet.
    *
-   * @throws NyalaException ACCESS_DENIED without the path
+   * @throws NyalaException ACCESS_DENIED; the message does not reveal the path
    */
   public void requireEntries(Path directory) {
     Path present = directory;
@@ -45,7 +44,7 @@ public final class HdfsPermissionCheck {
    * sticky bit, as {@code /tmp} has, the user must own the entries or the directory.
    *
    * @param names names of the entries
-   * @throws NyalaException ACCESS_DENIED without the path
+   * @throws NyalaException ACCESS_DENIED; the message does not reveal the path
    */
   public void requireRemovable(Path directory, Collection<String> names) {
     FileStatus status = hdfs.statusOrNull(directory);

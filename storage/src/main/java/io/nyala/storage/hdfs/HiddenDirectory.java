@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.hadoop.fs.Path;
 
 /**
- * A directory that could not be removed yet and has a hidden name until it is.
+ * A directory that could not be removed yet and was renamed to a hidden name until its removal.
  *
  * @param user the user as whom it is removed, in the form that {@link HdfsAccess#as} takes
  * @param purge true to delete it permanently, false to move it to the user's trash

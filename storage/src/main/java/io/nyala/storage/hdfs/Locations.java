@@ -11,7 +11,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Converts locations that statements name into a normal form, which policies and the catalog use.
+ * Converts the locations in statements into a normal form, which policies and the catalog use.
  * The normal form has the scheme and the name of the file system, no {@code .} or {@code ..}, and
  * no doubled or trailing slashes. Calls no file system. Immutable.
  */
@@ -63,7 +63,7 @@ public final class Locations {
    *
    * @throws NyalaException DDL_FAILED for a relative path, a path that leaves the root, a scheme
    *     that is not the cluster's, characters that are not allowed in paths, and a directory that
-   *     the server reserves or one above it
+   *     the server reserves or an ancestor of one
    */
   public String normalize(String location) {
     if (location.isBlank() || location.chars().anyMatch(Character::isISOControl)) {

@@ -12,9 +12,9 @@ import org.apache.hadoop.fs.FileSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The NameNodes that the site files name. A file system can also be reached by the address of each
+ * Maps the NameNode addresses in the site files to the names of their file systems. A file system can also be reached by the address of each
  * of its NameNodes, for example {@code hdfs://nn1.example.com:8020} instead of {@code
- * hdfs://cluster}. Policies only know the name of the file system, so addresses must be translated.
+ * hdfs://cluster}. Policies refer only to the name of the file system, so addresses must be translated.
  * Immutable.
  */
 final class NameNodes {
@@ -57,8 +57,7 @@ final class NameNodes {
   }
 
   /**
-   * Returns the name of the file system to which an authority refers, or the authority itself if it
-   * is no NameNode's. The host is looked up in DNS only if the port is that of a NameNode.
+   * Returns the name of the file system to which an authority refers, or the authority itself if it is not the address of a NameNode. The host is looked up in DNS only if the port is that of a NameNode.
    *
    * @param authority authority of a URI, in lower case
    */

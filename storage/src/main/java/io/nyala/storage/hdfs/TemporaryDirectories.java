@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Provides the directories of temporary tables. Each coordinator has a directory that only the
  * service's own user can read.
  *
- * <p>If {@linkplain HdfsAccess#isImpersonating impersonation} is on, the tables of users lie in one
+ * <p>If {@linkplain HdfsAccess#isImpersonating impersonation} is on, the tables of users are in one
  * shared directory instead, each in a subdirectory that only its user can read. The coordinator's
  * own directory then has an empty entry for each of them.
  *
@@ -52,7 +52,7 @@ public final class TemporaryDirectories {
    * @param root parent of the directories of all coordinators
    * @param coordinator name of this coordinator, unique among all coordinators and the same after a
    *     restart
-   * @param sharedDirectory directory in which the tables of users lie if impersonation is on
+   * @param sharedDirectory directory that contains the tables of users if impersonation is on
    */
   public TemporaryDirectories(
       HdfsAccess hdfs, Path root, String coordinator, String sharedDirectory) {
@@ -155,8 +155,8 @@ public final class TemporaryDirectories {
       hdfs.delete(coordinatorDirectory);
       return;
     }
-    // by the NameNode's clock, so that it can be compared with the heartbeat files of other
-    // coordinators
+    // The current time is taken from the NameNode's clock, so that it can be compared with the
+    // heartbeat files of other coordinators
     long now = writeHeartbeat();
     for (FileStatus other : all) {
       FileStatus sign = hdfs.statusOrNull(new Path(other.getPath(), HEARTBEAT_FILE));

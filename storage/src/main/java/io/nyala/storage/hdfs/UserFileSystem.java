@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * HDFS as one impersonated user. If HDFS refuses an operation, the method throws ACCESS_DENIED
- * without naming the path: the statement may read tables through views and policies that the user
- * does not know. HDFS's own message is written to the log.
+ * without naming the path: the statement may read tables indirectly, through views or policies, and the user may not be permitted to know their paths. HDFS's own message is written to the log.
  */
 final class UserFileSystem extends FilterFileSystem {
   private static final Logger LOG = LoggerFactory.getLogger(UserFileSystem.class);
@@ -46,7 +45,7 @@ final class UserFileSystem extends FilterFileSystem {
     this.user = user;
   }
 
-  /** Returns whether an exception says that this process may not impersonate the user at all. */
+  /** Returns whether an exception means that this process may not impersonate the user at all. */
   static boolean isImpersonationRefused(Throwable answer) {
     for (Throwable cause = answer; cause != null; cause = cause.getCause()) {
       if (cause instanceof AuthorizationException

@@ -80,7 +80,7 @@ final class UserFileSystems {
     // Hadoop's own cache would keep a file system for each login object for ever
     this.hadoopConfiguration.setBoolean(
         "fs." + defaultFileSystem.getScheme() + ".impl.disable.cache", true);
-    // DataNodes tell only the service's own user where blocks lie on their disks. A refusal turns
+    // DataNodes reveal the local paths of blocks only to the service's own user. A refusal turns
     // this short-circuit access off for all clients of one context, so impersonated clients have a
     // context of their own.
     this.hadoopConfiguration.set(CLIENT_CONTEXT_KEY, "users");
@@ -166,7 +166,7 @@ final class UserFileSystems {
           return;
         }
         if (System.nanoTime() > deadline || !pause()) {
-          throw HdfsAccess.failed("ask as " + probe + " for", root, e);
+          throw HdfsAccess.failed("read as user " + probe + " the status of", root, e);
         }
         LOG.info("waiting for HDFS: {}", HdfsAccess.firstLine(e));
       }

@@ -3,7 +3,7 @@
  * checks, the cache of file contents, and bounded thread pools for blocking I/O. NameNode calls are
  * counted here.
  *
- * <p>Classes that know tables, partitions or file formats do not belong here. Read {@link
+ * <p>Classes that deal with tables, partitions or file formats do not belong here. Read {@link
  * io.nyala.storage.hdfs.HdfsAccess} first; for the cache, read {@link
  * io.nyala.storage.hdfs.FileCache}.
  */

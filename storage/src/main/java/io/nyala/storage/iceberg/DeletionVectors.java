@@ -8,14 +8,14 @@ import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.deletes.PositionDeleteIndex;
 
-/** Decodes the deletion vectors of format version 3. */
+/** Decodes the deletion vectors of Iceberg format version 3. */
 public final class DeletionVectors {
   private DeletionVectors() {}
 
   /**
-   * Passes on the numbers of the deleted rows.
+   * Passes the position of each deleted row to {@code rows}.
    *
-   * @param bytes the vector's range of its file
+   * @param bytes the serialized vector, as read from its Puffin file
    * @throws IllegalArgumentException if length, checksum or number of rows are wrong
    */
   public static void decode(

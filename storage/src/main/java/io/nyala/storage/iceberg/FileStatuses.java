@@ -17,14 +17,13 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
 
 /**
- * Finds what manifests do not tell about files: the hosts of their blocks, and the inode and time
- * by which executors cache them. Iceberg never changes a file, so the answers are cached, except
+ * Looks up file attributes that Iceberg manifests lack: the hosts of the blocks, and the inode and modification time that executors use as cache keys. Iceberg never changes a file, so the answers are cached, except
  * those for impersonated users. Thread-safe; blocks on the NameNode.
  */
 final class FileStatuses {
   private static final int MAX_FILES = 200_000;
 
-  /** From this number of wanted files on, their directory is listed. */
+  /** If at least this many files of a directory are needed, the directory is listed instead of each file. */
   private static final int LISTED = 32;
 
   private final ParallelCalls parallel;
@@ -106,7 +105,7 @@ final class FileStatuses {
       while (entries != null && entries.hasNext()) {
         LocatedFileStatus entry = entries.next();
         String path = directory + entry.getPath().getName();
-        // a directory with the path of a wanted file would list its own files
+        // If the requested path is a directory instead of a file, its children must be ignored.
         boolean asked =
             listed.equals(directory)
                 || (listed.equals(path) && entry.getPath().depth() == new Path(path).depth());

@@ -18,7 +18,7 @@ final class IcebergErrors {
   }
 
   /**
-   * Translates a failure of the library. Its text goes to the log only, because it may quote names
+   * Translates a failure of the Iceberg library. The original message goes to the log only, because it may quote names
    * and values of the metadata.
    *
    * @param what the files that were read

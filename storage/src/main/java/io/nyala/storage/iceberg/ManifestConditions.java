@@ -15,8 +15,7 @@ import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the pushed conditions of a scan into an expression by which Iceberg's library leaves
- * out manifests and files. These are left out on purpose:
+ * Translates the pushed conditions of a scan into an expression with which the Iceberg library skips manifests and files. These conditions are deliberately not translated:
  *
  * <ul>
  *   <li>comparisons of FLOAT and DOUBLE, because Iceberg orders NaN and zeros in its own way
@@ -28,7 +27,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
   private static final int NANOS_PER_MICRO = 1_000;
   private static final long MICROS_PER_SECOND = 1_000_000L;
 
-  /** Greatest distance from 1970 of literals that are used. Iceberg's transforms count in ints. */
+  /** Maximum distance of date and timestamp literals from 1970, in days. Larger values could overflow Iceberg's partition transforms, which use 32-bit integers. */
   private static final long MAX_DAYS = 3_000_000;
 
   private final ScanSpec scan;
@@ -40,8 +39,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
     this.schema = schema;
   }
 
-  /**
-   * @param schema has the scan's {@code fileColumns}
+  /** Returns the expression for a scan; always true if no condition can be translated. @param schema the Iceberg schema that corresponds to the scan's {@code fileColumns}
    */
   static Expression of(ScanSpec scan, Schema schema) {
     Expression all = new ManifestConditions(scan, schema).translate(scan);
@@ -127,7 +125,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
     return literal instanceof Long number && number > -limit && number < limit;
   }
 
-  /** Returns whether a text has no half of a character and no replacement for invalid bytes. */
+  /** Returns whether all characters of a string are below U+D800. This excludes unpaired surrogates and the replacement character for invalid UTF-8. */
   private static boolean isPlain(String text) {
     return text.chars().allMatch(unit -> unit < Character.MIN_SURROGATE);
   }

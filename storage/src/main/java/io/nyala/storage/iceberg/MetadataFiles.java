@@ -10,8 +10,7 @@ import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.SeekableInputStream;
 
 /**
- * Gives Iceberg's library the files of one table, as one user and on any thread. It opens nothing
- * outside of the table's places, and it changes nothing.
+ * Gives the Iceberg library read-only access to the files of one table, as one user. Files outside the table's permitted directories are rejected. Thread-safe.
  */
 @SuppressWarnings("serial") // FileIO is serializable for other engines
 final class MetadataFiles implements FileIO {
@@ -43,8 +42,7 @@ final class MetadataFiles implements FileIO {
     throw new UnsupportedOperationException("Iceberg tables are only read");
   }
 
-  /**
-   * @param knownLength negative if the file system must be asked
+  /** A file that the Iceberg library reads. @param knownLength length in bytes; negative if the file system must be asked
    */
   private record Input(HdfsAccess hdfs, String location, Path path, long knownLength)
       implements InputFile {

@@ -29,8 +29,7 @@ import org.apache.iceberg.util.DateTimeUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table that describes an Iceberg table, such as {@code db.t.snapshots}. Columns with bounds and
- * partition values are left out: they can have values of columns that were dropped.
+ * A table that describes an Iceberg table, such as {@code db.t.snapshots}. The columns with min/max bounds and partition values are omitted, because they could reveal values of dropped columns.
  */
 public final class MetadataTable {
   /** The format of {@link #lines}. */

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the values that were used last, up to a total weight. Thread-safe. */
+/** A least-recently-used cache that is limited by the total weight of its values. Thread-safe. */
 final class RecentValues<K, V> {
   private record Weighed<V>(V value, long weight) {}
 

@@ -13,18 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories in which the files of one Iceberg table may be. Metadata can name any file, so
- * whoever may write into one table's directory could otherwise read every file that the server may
- * read. For the same reason the directories never come from the metadata, nor from {@code
- * write.data.path} or other parameters that Iceberg copies from there into the metastore.
+ * The directories in which the files of one Iceberg table may be. Iceberg metadata can refer to any path. Without this restriction, a user with write access to one table's directory could read every file that the server can read. For the same reason the directories never come from the metadata, nor from {@code
+ * write.data.path} or other parameters that Iceberg copies from the metadata into the metastore.
  *
  * @param directories in normal form, each with a slash at the end
  */
 record TablePlaces(TableName table, List<String> directories, Locations locations) {
   private static final Logger LOG = LoggerFactory.getLogger(TablePlaces.class);
 
-  /**
-   * @param shared directories in which every table may have files
+  /** Returns the permitted directories of a table: its location and the shared directories. @param shared directories in which every table may have files
    */
   static TablePlaces of(TableSnapshot table, List<String> shared, Locations locations) {
     return of(table.name(), table.location(), shared, locations);
@@ -52,7 +49,7 @@ record TablePlaces(TableName table, List<String> directories, Locations location
   }
 
   /**
-   * Returns the normal form of a path that the metadata names. Only this form may be opened.
+   * Returns the normal form of a path from the metadata. Only this form may be opened.
    *
    * @throws NyalaException ACCESS_DENIED if the file is outside of the directories
    */
@@ -71,7 +68,7 @@ record TablePlaces(TableName table, List<String> directories, Locations location
     throw outside(normal);
   }
 
-  /** Logs the path and leaves it out of the error: paths contain values that a mask can hide. */
+  /** Returns the error for a file outside the permitted directories. The path is only logged, because it can contain values of masked partition columns. */
   private NyalaException outside(String detail) {
     LOG.warn("Refused a file of the Iceberg table {}: {}", table, detail);
     return new NyalaException(

@@ -17,11 +17,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the metastore's notification log and reports which tables changed.
  *
- * <p>If the log has no new events, nothing has changed, but only while it is proved that the
- * metastore writes the log:
+ * <p>The absence of new events proves that nothing has changed only while these conditions hold:
  *
  * <ul>
- *   <li>every metastore server names the listener that writes it, see {@link
+ *   <li>every metastore server is configured with the listener that writes the log, see {@link
  *       io.nyala.storage.metastore.client.NotificationListeners}
  *   <li>each change that this process makes is followed by an event
  *   <li>event ids have no gaps and never decrease, and the last event seen is still the same: a
@@ -133,7 +132,7 @@ final class EventFollower {
 
   /** Reports new events. Returns the reason why the log cannot be trusted, or empty. */
   private Optional<String> follow() {
-    // taken before the log is read: the next poll checks changes that are made from now on
+    // Reset before the log is read, so that the next poll checks all changes made from now on.
     long expected = eventIdBeforeOwnChange.getAndSet(UNKNOWN);
     long current =
         client.read("current event", c -> c.get_current_notificationEventId().getEventId());

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.hadoop.hive.metastore.api.NotificationEvent;
 
-/** Reads facts from the message of a metastore event that the event's own fields do not have. */
+/** Parses the JSON message of a metastore event for details that are missing from the event's fields. */
 final class EventMessages {
   private static final JsonFactory JSON = new JsonFactory();
 

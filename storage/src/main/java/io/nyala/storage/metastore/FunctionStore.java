@@ -17,7 +17,7 @@ import org.apache.hadoop.hive.metastore.api.ResourceType;
 import org.apache.hadoop.hive.metastore.api.ResourceUri;
 
 /**
- * Permanent functions in the metastore, where Hive finds them too. Callers have authorized the
+ * Stores permanent functions in the metastore, where they are shared with Hive. Callers have authorized the
  * request. Nothing is cached. Thread-safe; blocks on the metastore.
  */
 public final class FunctionStore {
@@ -43,7 +43,7 @@ public final class FunctionStore {
         });
   }
 
-  /** The functions of all databases. */
+  /** Returns the functions of all databases. */
   public List<StoredFunction> all() {
     return client.read(
         "functions",

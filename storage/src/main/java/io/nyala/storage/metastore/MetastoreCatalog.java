@@ -115,8 +115,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     this(client, config, table -> Optional.empty());
   }
 
-  /**
-   * @param icebergColumns returns the current columns of an Iceberg table; empty if they are
+  /** Creates a catalog and starts to poll the notification log, if polling is enabled. @param icebergColumns returns the current columns of an Iceberg table; empty if they are
    *     unknown
    */
   public MetastoreCatalog(
@@ -192,7 +191,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     return rewritingViews.views();
   }
 
-  /** Removes from the caches what a metastore event says may have changed. */
+  /** Removes from the caches the entries that a metastore event may have made stale. */
   void applyEvent(NotificationEvent event) {
     if (TABLE_EVENTS.contains(event.getEventType())) {
       rewritingViews.invalidate();
@@ -227,9 +226,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Runs work that loads a table, changes it and stores it again. Other such work of this process
-   * on the same table waits, because one change would otherwise undo the other, for example new
-   * tags.
+   * Runs work that loads a table, changes it and stores it again. Calls for the same table are serialized within this process. Otherwise one call could overwrite the change of another, for example newly added tags.
    */
   public void rewriteAlone(TableName name, Runnable work) {
     Lock rewriting = rewrites.get(Math.floorMod(name.hashCode(), rewrites.size()));
@@ -439,8 +436,7 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Returns the database of exactly this name, or empty. The metastore may also match other names,
-   * which do not count.
+   * Returns the database of exactly this name, or empty. A database that the metastore returns under a different name is ignored.
    */
   public Optional<DatabaseInfo> database(String name) {
     return client.read(
@@ -527,7 +523,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     private @org.jspecify.annotations.Nullable InsertRules insertRules;
 
     /**
-     * The committed writes, as text, for which the loaded partitions were last found to be
+     * The serialized list of committed writes for which the loaded partitions were last found to be
      * complete.
      */
     private String writesOfPartitions = "";
@@ -560,7 +556,8 @@ public final class MetastoreCatalog implements AutoCloseable {
       this.table = table;
       this.snapshot = snapshot;
       this.loadedNanos = loadedNanos;
-      // the metadata of an Iceberg table may have been unreadable for a moment
+      // Iceberg tables expire by age too, because their metadata file may have been temporarily
+      // unreadable when they were loaded.
       this.changesWithoutEvent =
           AvroTableColumns.mayChangeWithoutEvent(table) || snapshot.isIceberg();
     }
@@ -592,7 +589,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     }
 
     /**
-     * Returns statistics over some partitions, see {@link StatisticsStore#read}. Results are cached
+     * Returns statistics over the given partitions, see {@link StatisticsStore#read}. Results are cached
      * together with the table, since statements that differ only in a constant need the same
      * statistics.
      */
@@ -657,7 +654,7 @@ public final class MetastoreCatalog implements AutoCloseable {
      * Returns whether the partitions of a transactional table include all that its committed writes
      * have added. A write adds its partitions before it commits.
      *
-     * @param writes the committed writes as text
+     * @param writes the serialized list of committed writes
      * @param knownNanos a value of {@link System#nanoTime} at which all of them were committed
      */
     public synchronized boolean hasPartitionsOf(String writes, long knownNanos) {
@@ -672,7 +669,7 @@ public final class MetastoreCatalog implements AutoCloseable {
       return complete;
     }
 
-    /** Returns whether these committed writes are known to have added no tags to this state. */
+    /** Returns whether {@link #confirmTagsOf} has confirmed that the cached tags are current for these committed writes. */
     public synchronized boolean hasTagsOf(String writes) {
       return writesOfTags.equals(writes);
     }
@@ -682,7 +679,7 @@ public final class MetastoreCatalog implements AutoCloseable {
       writesOfTags = writes;
     }
 
-    /** Returns whether both are states of one table, which was not dropped in between. */
+    /** Returns whether both objects describe the same table, and not a dropped and re-created one. */
     public boolean isSameTableAs(CachedTable other) {
       return table.getId() == other.table.getId()
           && table.getCreateTime() == other.table.getCreateTime();

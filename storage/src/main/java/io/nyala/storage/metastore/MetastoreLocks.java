@@ -249,8 +249,7 @@ public final class MetastoreLocks implements AutoCloseable {
 
   /**
    * Releases the locks that this coordinator held when it died. Runs once, before the first lock is
-   * taken. This is safe because the commit records settle the writes that the locks protected. It
-   * is necessary because nobody else would release the locks that recovery had taken.
+   * taken. This is safe because the commit records suffice to complete or undo the writes that the locks protected. It is necessary because no other process would release the locks that this coordinator took for recovery.
    */
   public synchronized void releaseLocksOfFormerRun() {
     if (!enabled || releasedFormerLocks) {
@@ -263,7 +262,7 @@ public final class MetastoreLocks implements AutoCloseable {
     transactionOfLock.forEach(
         (lock, transaction) -> {
           if (transaction > 0) {
-            abort(transaction); // its locks cannot be released in another way
+            abort(transaction); // a transaction's locks end only with the transaction
           } else {
             release(lock);
           }

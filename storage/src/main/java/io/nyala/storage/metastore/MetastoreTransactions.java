@@ -30,7 +30,7 @@ public final class MetastoreTransactions {
   }
 
   /**
-   * A transaction that is open, or that is aborted and still known.
+   * A transaction that is open, or that is aborted and still listed by the metastore.
    *
    * @param state OPEN or ABORTED
    * @param startedMillis milliseconds since 1970 by the metastore's clock, like {@code

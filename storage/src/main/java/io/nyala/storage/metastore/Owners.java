@@ -14,8 +14,7 @@ import org.apache.hadoop.hive.metastore.api.PrincipalType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers which user owns a database or table. An owner that is a role or a group does not count as
- * a user. Thread-safe; blocks on the metastore.
+ * Looks up the user who owns a database or table. Ownership by a role or a group is ignored. Thread-safe; blocks on the metastore.
  */
 public final class Owners {
   private final MetastoreCatalog catalog;

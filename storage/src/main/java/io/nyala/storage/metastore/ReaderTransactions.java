@@ -31,9 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Determines which writes of transactional tables a query sees.
  *
- * <p>After a compaction, the metastore deletes the files that it has replaced as soon as no
- * transaction is open that began before it. So a transaction stays open while a query reads.
- * Opening one takes as long as a short query, so all queries that begin within a minute share one.
+ * <p>After a compaction, the metastore deletes the replaced files as soon as all transactions that began before the compaction have ended. A transaction therefore stays open while a query reads. Opening a transaction takes as long as a short query, so all queries that begin within a minute share one transaction.
  * Thread-safe; blocks on the metastore.
  */
 public final class ReaderTransactions implements AutoCloseable {
@@ -85,7 +83,7 @@ public final class ReaderTransactions implements AutoCloseable {
     }
   }
 
-  /** What one query sees. It must be closed when the query has ended. */
+  /** The transaction snapshot of one query. It must be closed when the query has ended. */
   public final class Reader implements AutoCloseable {
     private final ValidTxnList transactions;
     private final SharedTransaction shared;
@@ -146,7 +144,7 @@ public final class ReaderTransactions implements AutoCloseable {
     return () -> transactions.leave(shared);
   }
 
-  /** Begins to read for a query. */
+  /** Joins a shared transaction and takes the transaction snapshot for a query. */
   public Reader begin() {
     SharedTransaction shared = join();
     try {
@@ -233,7 +231,7 @@ public final class ReaderTransactions implements AutoCloseable {
                 || e.getCause() instanceof TxnAbortedException;
         synchronized (this) {
           if (newest == each) {
-            newest = null; // new queries must not rely on it
+            newest = null; // new queries must not join this transaction
           }
         }
       }
@@ -249,7 +247,7 @@ public final class ReaderTransactions implements AutoCloseable {
             return true;
           });
     } catch (NyalaException e) {
-      LOG.info("Metastore transaction {} ends by itself: {}", shared.id, e.getMessage());
+      LOG.info("Metastore transaction {} could not be ended and will time out: {}", shared.id, e.getMessage());
     }
   }
 

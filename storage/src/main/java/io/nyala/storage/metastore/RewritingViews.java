@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The materialized views of all databases that the optimizer may read instead of their source
- * tables. They are loaded with one call and cached until a table is created, altered or dropped
- * that may be one of them. If the metastore cannot list them, there are none, and queries run
+ * tables. They are loaded with one call and cached until a table that may be such a view is created, altered or dropped. If the metastore cannot list the views, queries run
  * without them. Thread-safe.
  */
 public final class RewritingViews {

@@ -64,7 +64,7 @@ public final class TableDescription {
    * Returns all details in Thrift's notation, as DESCRIBE EXTENDED prints them.
    *
    * @param database the name under which the user knows the table's database
-   * @param known accepts the columns that the user may know
+   * @param known accepts the names of the columns that the user is permitted to see
    * @param whole whether the user may read all rows unfiltered and unmasked. Otherwise the text
    *     leaves out everything that reveals values or numbers of rows
    */
@@ -77,7 +77,7 @@ public final class TableDescription {
     }
     shown.setParameters(visibleParameters(shown.getParameters(), whole));
     shown.getParameters().remove(Materialization.PROOF);
-    // it names all source tables, which the user may not be allowed to know
+    // The creation metadata lists all source tables, which the user may not be permitted to see.
     shown.unsetCreationMetadata();
     return shown.toString();
   }

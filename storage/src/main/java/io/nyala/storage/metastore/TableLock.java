@@ -1,7 +1,7 @@
 package io.nyala.storage.metastore;
 
 /**
- * The lock that a statement takes on a table. Each kind says what other statements may do
+ * The lock that a statement takes on a table. Each constant documents what other statements may do
  * meanwhile.
  */
 public enum TableLock {

@@ -89,7 +89,7 @@ public final class TablesByLocation {
     }
   }
 
-  /** Returns the tables whose directory is the given one, or lies above or below it. */
+  /** Returns the tables whose directory is the given one, or an ancestor or descendant of it. */
   public List<TableName> tablesOverlapping(String location) {
     String place = path(location);
     List<TableName> found = new ArrayList<>();
@@ -104,7 +104,7 @@ public final class TablesByLocation {
   }
 
   /**
-   * Returns the directories of all tables except those that lie at or below one of the given
+   * Returns the directories of all tables except those that are at or below one of the given
    * directories.
    */
   public Set<String> locationsOutside(Collection<String> directories) {

@@ -57,7 +57,7 @@ public final class WriterTransactions implements AutoCloseable {
     INSERT(LockType.SHARED_READ, DataOperationType.INSERT),
     /** UPDATE, DELETE or MERGE. Others can read and insert meanwhile. */
     CHANGE(LockType.EXCL_WRITE, DataOperationType.UPDATE),
-    /** Hive's readers must wait too: they would take the new base for committed. */
+    /** INSERT OVERWRITE or TRUNCATE. The lock also blocks Hive's readers, which would otherwise treat the new base directory as committed. */
     OVERWRITE(LockType.EXCLUSIVE, DataOperationType.UPDATE);
 
     private final LockType lock;
@@ -118,7 +118,7 @@ public final class WriterTransactions implements AutoCloseable {
    * Opens a transaction. If the answer is lost, the metastore aborts the empty transaction after
    * its time limit.
    *
-   * @param tables names the tables in messages
+   * @param tables the table names, for use in messages
    */
   public Transaction open(String queryId, String tables) {
     locks.releaseLocksOfFormerRun();
@@ -156,7 +156,7 @@ public final class WriterTransactions implements AutoCloseable {
     }
 
     /**
-     * Waits until all places are locked, and returns the id of the lock.
+     * Waits until all given tables and partitions are locked, and returns the id of the lock.
      *
      * @throws NyalaException TIMED_OUT after {@code timeoutMillis}
      */
@@ -188,8 +188,7 @@ public final class WriterTransactions implements AutoCloseable {
     }
 
     /**
-     * Returns whether another transaction has updated, deleted or overwritten rows of the locked
-     * places since this one was opened. Hive 3.1 cannot tell, which counts as yes.
+     * Returns whether another transaction has updated, deleted or overwritten rows of the locked tables or partitions since this transaction was opened. Always true with Hive 3.1, which lacks the call.
      */
     public boolean hasConflict() {
       try {
@@ -203,7 +202,7 @@ public final class WriterTransactions implements AutoCloseable {
     }
 
     /**
-     * Tells the metastore which partitions of a dynamic place are written. Without them it would
+     * Registers the partitions that a dynamic-partition write has written. Otherwise the metastore would
      * neither compact these partitions nor remove the files of an aborted write.
      */
     public void addPartitions(TableName table, long writeId, List<String> names, Intent intent) {
@@ -223,7 +222,7 @@ public final class WriterTransactions implements AutoCloseable {
     private void heartbeat() {
       try {
         requireOpen();
-      } catch (RuntimeException e) { // any exception would end the heartbeats
+      } catch (RuntimeException e) { // an uncaught exception would cancel the scheduled heartbeats
         LOG.warn("Heartbeat of transaction {} of query {} failed: {}", id, queryId, e.getMessage());
       }
     }

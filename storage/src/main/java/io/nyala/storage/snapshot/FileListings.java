@@ -25,10 +25,9 @@ import org.apache.hadoop.fs.RemoteIterator;
  * <p>A listing that is older than the freshness bound is used only if the directory's modification
  * time proves that it is still valid. The modification time of an HDFS directory changes only when
  * entries are added or removed, not when a file grows. Readers notice that a file has grown, but
- * they never open an empty file; so a listing with empty files cannot be proved valid. A listing
- * that was made under other commit records than the current ones is never used.
+ * they never open an empty file; so a listing with empty files cannot be proved valid. A listing is discarded as soon as a commit that affects its directory changes state.
  *
- * <p>What HDFS shows to one user is cached for this user only, and never longer than the freshness
+ * <p>A listing that was made as an impersonated user is cached for this user only, and never longer than the freshness
  * bound, because no property of a directory shows that the user has lost access to it. Thread-safe;
  * blocks on the NameNode.
  */
@@ -75,7 +74,7 @@ public final class FileListings {
   }
 
   /**
-   * Returns the time at which the oldest listing of some locations was made or last proved valid.
+   * Returns the time at which the oldest listing of the given locations was made or last proved valid.
    */
   long listedNanos(String user, List<String> locations) {
     long now = System.nanoTime();

@@ -50,7 +50,7 @@ final class RecentListings {
   /**
    * Returns the files of each location, or null if one location is not cached for these commits.
    *
-   * @param user the user to whom HDFS has shown the files
+   * @param user the user as whom the files were listed
    */
   synchronized @Nullable List<List<DataFile>> files(
       String user, TableName table, List<String> locations, PendingCommits commits) {
@@ -71,7 +71,7 @@ final class RecentListings {
   /**
    * Caches the files that a query saw, unless something has changed since.
    *
-   * @param user the user to whom HDFS has shown the files
+   * @param user the user as whom the files were listed
    * @param since value of {@link #changes} before the files were listed
    * @param nanos when the oldest of the listings was made
    */

@@ -28,7 +28,7 @@ import java.util.TreeSet;
 final class TableDigest {
   /**
    * Version of the rules by which values are read. It must change when the same files give other
-   * values than before, for example when texts are converted to dates differently. Materialized
+   * values than before, for example when strings are converted to dates differently. Materialized
    * views that were built before are then stale until they are rebuilt.
    */
   private static final String READ_RULES_VERSION = "2";
@@ -45,7 +45,7 @@ final class TableDigest {
   }
 
   /**
-   * Computes the digest of some tables.
+   * Computes the digest of the given tables.
    *
    * @param maxPartitions largest number of partitions of a table; listing more takes too long
    * @return empty if a table does not exist, is a view or a system table, or has more partitions
@@ -117,7 +117,7 @@ final class TableDigest {
   }
 
   /**
-   * Adds texts to the digest, each after its length, so that different lists of texts never give
+   * Adds strings to the digest, each prefixed with its length, so that different lists of strings never give
    * the same bytes.
    */
   private void add(String... texts) {

@@ -23,7 +23,7 @@ public interface TemporaryNames {
         }
       };
 
-  /** Returns the internal name of the table that the session's user means by a name. */
+  /** Resolves a name as written in a statement to the table's internal name. */
   TableName resolve(TableName written);
 
   /** Returns whether a temporary table, given by its internal name, belongs to the session. */

@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches which files of transactional tables a query sees. The writes that it sees determine the
- * files, so an entry stays valid until the next write. It is used only as long as the transaction
- * is open under which it was made: afterwards the metastore may delete the files of a compacted
+ * Caches which files of transactional tables a query sees. The writes that are visible to the query determine the files, so an entry stays valid until the next write. An entry is used only while the reader transaction that created it is open, because afterwards the metastore may delete the files of a compacted
  * directory. Thread-safe; blocks on the NameNode.
  */
 final class TransactionalListings {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Splits that contain their rows as lines of text. Used for tables whose rows are in no file. */
+/** Splits that contain their rows as lines of text. Used for tables whose rows are in memory and not in files. */
 final class InlineRows {
   private static final String LINES = "nyala.inline.lines";
   private static final int SPLIT_CHARACTERS = 1 << 20;
@@ -25,7 +25,7 @@ final class InlineRows {
   /**
    * Creates splits for the rows of a table.
    *
-   * @throws NyalaException MEMORY_LIMIT if the rows are too many
+   * @throws NyalaException MEMORY_LIMIT if the rows exceed the size limit
    */
   static List<Split> splits(TableName table, StorageFormat format, List<String> lines) {
     List<Split> splits = new ArrayList<>();

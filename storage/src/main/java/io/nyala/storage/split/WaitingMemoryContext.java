@@ -34,7 +34,7 @@ final class WaitingMemoryContext implements MemoryContext {
     while (!account.tryReserve(bytes)) {
       cancellation.check();
       if (System.nanoTime() > deadline) {
-        account.reserve(bytes); // throws the error, which says who holds the memory
+        account.reserve(bytes); // throws an error that lists the memory consumers
         return;
       }
       LockSupport.parkNanos(PAUSE_NANOS);

@@ -60,8 +60,7 @@ public final class CommitLog {
   /**
    * The result of one directory listing.
    *
-   * @param number the value of {@code listingCount} when the listing started, which tells whether
-   *     it is recent enough for a caller
+   * @param number the value of {@code listingCount} when the listing started, which determines whether the listing is recent enough for a caller
    */
   private record Listing(long number, PendingCommits commits, @Nullable NyalaException failure) {}
 
@@ -356,8 +355,7 @@ public final class CommitLog {
   }
 
   /**
-   * Deletes the note about a move, after the directory has reached the location that the metastore
-   * has.
+   * Deletes the note about a move. Called when the directory is at the location that is stored in the metastore.
    */
   public void end(DirectoryMove move) {
     hdfs.delete(path(move));
@@ -404,7 +402,7 @@ public final class CommitLog {
     return moves;
   }
 
-  /** Writes a file that is no commit record into the same directory, completely or not at all. */
+  /** Writes a file other than a commit record atomically into the commit directory. */
   public void write(Path target, byte[] content) {
     if (!hdfs.rename(writeTemporary(target, content), target)) {
       throw new NyalaException(ErrorCode.STORAGE_ERROR, "File " + target + " exists already");
@@ -412,8 +410,7 @@ public final class CommitLog {
   }
 
   /**
-   * Returns the files in this directory whose names end with a suffix. Used for files that are no
-   * commit records.
+   * Returns the files in this directory whose names end with a suffix. Used for files other than commit records.
    */
   public List<Path> files(String suffix) {
     return filesWithSuffix(list(), suffix);

@@ -14,7 +14,7 @@ import java.util.zip.CRC32;
  * Lists every step that is needed to make the writes of one statement visible together. Every step
  * can be repeated.
  *
- * @param owner name of the coordinator that writes; together with {@code lockId} it tells whether
+ * @param owner name of the coordinator that writes; used together with {@code lockId} to determine whether
  *     the writer of an unfinished write is still alive
  * @param lockId metastore lock of the write, 0 if locks are turned off
  * @param hdfsUser the user as whom every step is done in HDFS, whichever coordinator does it; empty
@@ -24,9 +24,9 @@ import java.util.zip.CRC32;
 public record CommitRecord(
     String queryId, String owner, long lockId, String hdfsUser, List<TableChange> tables) {
   /**
-   * Marks format NYC3, for writes of a user. It adds the user, the origin of loaded files, and the
+   * Marks format NYC3, for writes with impersonation. It adds the user, the origin of loaded files, and the
    * identity of replaced files beside their paths. Coordinators of an older version cannot read it,
-   * as they cannot act for a user.
+   * which is intended because they cannot impersonate a user.
    */
   private static final int USER_MAGIC = 0x4e594333;
 
@@ -45,15 +45,14 @@ public record CommitRecord(
   /**
    * The changes of one target.
    *
-   * @param table for a directory that is no table, the name that {@code DirectoryTarget} derives
+   * @param table the table's name; for INSERT OVERWRITE DIRECTORY, the name that {@code DirectoryTarget} derives
    *     from its path
    * @param stagingLocation directory that is removed at the end
    * @param moves files to move from the staging directory to data directories. The target names
    *     contain the query id, and the targets are hidden until the record is applied. In an intent
-   *     record: existing files that the write takes into its staging directory and gives back if it
-   *     fails
+   *     record: existing files that the write (LOAD DATA) moves into its staging directory, and moves back if it fails
    * @param deletes files that the write replaces; hidden from readers once the record is applied.
-   *     Another file that has one of these paths by then is hidden only if the record names the
+   *     A newer file at one of these paths is hidden only if the record identifies the
    *     replaced files by path alone, see {@link ReplacedFile}
    * @param partitions partitions to add or whose statistics change; for an unpartitioned table one
    *     with an empty name
@@ -129,7 +128,7 @@ public record CommitRecord(
   /**
    * One file to rename.
    *
-   * @param origin path of a taken-over file before it was staged, so that it can be moved back;
+   * @param origin path of a LOAD DATA file before it was staged, so that it can be moved back;
    *     empty for other files
    */
   public record Move(String source, String target, String origin) {
@@ -197,7 +196,7 @@ public record CommitRecord(
     for (TableChange change : tables) {
       writeChange(out, change, ofUser);
     }
-    for (TableChange change : tables) { // older versions ignore the rest of the record
+    for (TableChange change : tables) { // written last, because older versions ignore trailing data
       writeStrings(out, change.addedPartitions());
     }
   }
@@ -205,8 +204,7 @@ public record CommitRecord(
   /**
    * Writes the change of one target.
    *
-   * @param ofUser whether to write the identity of replaced files and the origin of taken-over
-   *     files too. Writes of a user need both, as HDFS may refuse a step for a long time
+   * @param ofUser whether to write the identity of replaced files and the original paths of LOAD DATA files. Writes with impersonation need both, as HDFS may refuse a step for a long time
    */
   private static void writeChange(DataOutputStream out, TableChange change, boolean ofUser)
       throws IOException {

@@ -87,7 +87,7 @@ public record DirectoryMove(
     /**
      * Decodes a move.
      *
-     * @throws IOException if the bytes are no encoded move
+     * @throws IOException if the bytes are not an encoded move
      */
     static Owned decode(byte[] bytes) throws IOException {
       try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {

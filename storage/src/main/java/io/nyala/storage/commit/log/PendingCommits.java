@@ -18,7 +18,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * What the commit records of one moment hide from readers. A file that a write hides is hidden in
+ * The files that readers must ignore, according to the commit records at one moment. A file that a write hides is hidden in
  * every table that reads the file's directory. Immutable.
  */
 public final class PendingCommits {
@@ -95,7 +95,7 @@ public final class PendingCommits {
   }
 
   /**
-   * Returns whether a replaced file lies in the directory of a partition that the write itself
+   * Returns whether a replaced file is in the directory of a partition that the write itself
    * adds. Nobody could read such a file before. The partition is added before its new files become
    * visible, so its old files must be hidden already then.
    */
@@ -138,8 +138,7 @@ public final class PendingCommits {
   }
 
   /**
-   * Returns whether {@link #version} is the same in a later view, for the table at each of some
-   * locations.
+   * Returns whether {@link #version} is the same in a later view, for the table at each of the given locations.
    */
   public boolean isUnchangedIn(
       PendingCommits later, TableName table, Collection<String> locations) {
@@ -153,7 +152,7 @@ public final class PendingCommits {
                         directoryVersion(location).equals(later.directoryVersion(location))));
   }
 
-  /** Returns whether no commit has begun or changed its state in a later view. */
+  /** Returns whether a later view has the same commits in the same states. */
   public boolean isUnchangedIn(PendingCommits later) {
     return tableVersions.equals(later.tableVersions);
   }

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * afterwards it does not change and all threads may read it.
  */
 final class DeletedKeys implements DeletedRowsCache.Deletes {
-  /** From position 1 on, each key as a header with hash and length, followed by its words. */
+  /** The encoded keys, starting at index 1. Each key is a header (hash in the high 32 bits, length in the low 32 bits), followed by the key's words. */
   private long[] words = new long[64];
 
   private int used = 1;
@@ -70,7 +70,7 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
     return ((long) key.hash() << Integer.SIZE) | key.length();
   }
 
-  private static int home(int hash, int size) {
+  /** Returns the first slot to probe: the top log2(size) bits of the hash. */ private static int home(int hash, int size) {
     return hash >>> (Integer.numberOfLeadingZeros(size) + 1);
   }
 

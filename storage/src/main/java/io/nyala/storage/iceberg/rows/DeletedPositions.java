@@ -15,7 +15,7 @@ import java.util.Map;
 final class DeletedPositions implements DeletedRowsCache.Deletes {
   private static final long[] NO_ROWS = {};
 
-  /** Heap bytes of a data file without rows and path: map entry, text and array. */
+  /** Fixed heap overhead for each data file: map entry, String object and array header. */
   private static final long FILE_BYTES = 256;
 
   private final Map<String, long[]> rows;
@@ -72,7 +72,7 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
       last.numbers[last.count++] = row;
     }
 
-    /** Adds rows that have a path and a number. */
+    /** Adds a batch of a position delete file. Its columns are the data file's path and the row position. */
     void add(VectorBatch batch) {
       RowColumn paths = RowColumn.of(batch.column(0));
       RowColumn positions = RowColumn.of(batch.column(1));

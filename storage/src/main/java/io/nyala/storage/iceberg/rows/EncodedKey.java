@@ -20,10 +20,10 @@ final class EncodedKey {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /** 2^64 divided by the golden ratio, which spreads neighbouring numbers. */
+  /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
-  /** Stands for NULL. Where a value has these bits, a 1 follows, and a 0 for NULL. */
+  /** Escape word. NULL is encoded as ESCAPE, 0. A value whose first word equals ESCAPE is encoded as ESCAPE, 1. */
   private static final long ESCAPE = Long.MIN_VALUE + 1;
 
   private long[] words = new long[16];
@@ -68,7 +68,7 @@ final class EncodedKey {
     add(rest);
   }
 
-  /** Adds the first word of a value. */
+  /** Adds the first word of a value, and escapes it if it equals {@link #ESCAPE}. */
   private void addFirst(long word) {
     add(word);
     if (word == ESCAPE) {
@@ -93,7 +93,7 @@ final class EncodedKey {
     return length;
   }
 
-  /** Returns a hash whose high bits are the best. */
+  /** Returns the hash of the key. Its high bits are the best distributed. */
   int hash() {
     return (int) (hash >>> Integer.SIZE);
   }

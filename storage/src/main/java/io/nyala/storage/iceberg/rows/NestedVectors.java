@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Replaces the parts of nested vectors without copying values. */
+/** Replaces the children of nested vectors without copying values. */
 final class NestedVectors {
   private NestedVectors() {}
 
-  /** Applies one change to each field, to the elements, or to keys and values. Stays lazy. */
+  /** Applies one change to each field, to the elements, or to keys and values. A lazy vector is not loaded. */
   static Vector changeParts(Vector vector, List<UnaryOperator<Vector>> changes) {
     if (vector instanceof LazyVector lazy) {
       return new LazyVector(lazy.size(), lazy.kind(), () -> changeParts(lazy.load(), changes));
@@ -54,7 +54,7 @@ final class NestedVectors {
     return new StructVector(struct.size(), struct.nulls(), fields);
   }
 
-  /** Returns lists of structs with two fields, as the reader of Avro builds them, as maps. */
+  /** Converts lists of key-value structs, which the Avro reader produces, to maps. */
   static Vector asMap(Vector lists) {
     ArrayVector list = (ArrayVector) lists;
     List<Vector> pair = ((StructVector) list.elements()).fields();

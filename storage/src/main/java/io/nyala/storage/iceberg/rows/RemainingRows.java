@@ -10,9 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the rows of one data file that delete files delete. After the scan's columns a batch has
- * the columns of each {@link KeyGroup}, and then the numbers of the rows if there are position
- * deletes. Used by one thread at a time.
+ * Applies Iceberg's position and equality deletes to the rows of one data file. An input batch contains the scan's columns, then the key columns of each {@link KeyGroup}, and then the row positions if there are position deletes. Used by one thread at a time.
  */
 final class RemainingRows implements BatchFilter {
   /** The equality deletes that have the same key columns. */
@@ -22,8 +20,7 @@ final class RemainingRows implements BatchFilter {
   private final List<KeyGroup> groups;
   private final EncodedKey key = new EncodedKey();
 
-  /**
-   * @param positions for each delete file the numbers of the deleted rows, in ascending order
+  /** Creates the filter for one data file. @param positions for each delete file the numbers of the deleted rows, in ascending order
    */
   RemainingRows(List<long[]> positions, List<KeyGroup> groups) {
     this.positions = positions;
@@ -35,7 +32,7 @@ final class RemainingRows implements BatchFilter {
     int size = batch.size();
     boolean[] deleted = new boolean[size];
     if (!positions.isEmpty()) {
-      // the rows of a batch follow each other in the file
+      // The rows of a batch are consecutive in the file, so the first position suffices.
       long first = ((LongVector) batch.column(batch.columnCount() - 1)).values()[0];
       positions.forEach(rows -> mark(rows, first, deleted));
     }

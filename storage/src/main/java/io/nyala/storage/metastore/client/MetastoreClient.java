@@ -98,8 +98,8 @@ public final class MetastoreClient implements AutoCloseable {
    */
   public <T> T change(TableName table, String what, MetastoreCall<T> call) {
     if (TemporaryMetastore.keeps(table)) {
-      // a cancelled statement must stop here; otherwise only the removal of the table's files would
-      // notice it
+      // Stops a cancelled statement before the change. Otherwise the cancellation would be detected
+      // only when the table's files are removed.
       CancellationToken.beginChange();
       return temporary.run(what, call);
     }

@@ -27,7 +27,7 @@ final class MetastoreErrors {
   /**
    * Returns the error that a client sees for a failed call.
    *
-   * @param what names the call, for failures that the user did not cause
+   * @param what describes the call, for the message of failures that the user did not cause
    */
   static NyalaException translate(String what, TException e) {
     if (e instanceof AlreadyExistsException) {

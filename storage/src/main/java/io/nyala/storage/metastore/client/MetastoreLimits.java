@@ -19,7 +19,7 @@ import org.apache.thrift.meta_data.FieldMetaData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects texts that are too long for the metastore's database. The metastore itself would retry
+ * Rejects strings that are too long for the metastore's database. The metastore itself would retry
  * for 20 seconds and then answer with the SQL statement that failed. The lengths are those of Hive
  * 4.0's schema ({@code hive-schema-4.0.0.derby.sql}).
  */

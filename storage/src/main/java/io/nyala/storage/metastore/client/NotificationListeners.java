@@ -9,8 +9,7 @@ import org.apache.thrift.TException;
 import org.apache.thrift.transport.TTransportException;
 
 /**
- * Asks every metastore server whether it writes the notification log. This must be asked, because a
- * server without the listener answers all questions about events as if nothing had changed ({@code
+ * Asks every metastore server whether it writes the notification log. The check is needed because a server without the listener responds to event requests as if nothing had changed ({@code
  * ObjectStore.getCurrentNotificationEventId} returns 0 for a log that nobody writes), and Apache
  * Hive configures no listener by default. Keeps one connection to each server. Used by one thread,
  * except for {@link #close}.
@@ -18,7 +17,7 @@ import org.apache.thrift.transport.TTransportException;
 public final class NotificationListeners implements AutoCloseable {
   /**
    * The key of the transactional listeners, which write an event together with the change.
-   * Listeners of {@code metastore.event.listeners} do not count: they write after the change, or
+   * Listeners of {@code metastore.event.listeners} are not sufficient: they write after the change, or
    * never.
    */
   private static final String LISTENERS_KEY = "hive.metastore.transactional.event.listeners";

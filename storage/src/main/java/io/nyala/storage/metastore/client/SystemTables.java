@@ -69,7 +69,7 @@ public final class SystemTables {
      *
      * @param location directory of the table
      * @param partitions called by every query; returns the values of the only partition column. The
-     *     files of a partition lie in the directory {@code <column>=<value>}
+     *     files of a partition are in the directory {@code <column>=<value>}
      */
     record InFiles(String location, Column partitionColumn, Supplier<List<String>> partitions)
         implements Rows {}

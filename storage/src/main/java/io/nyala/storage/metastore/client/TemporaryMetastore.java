@@ -98,7 +98,7 @@ public final class TemporaryMetastore {
   }
 
   /**
-   * Returns an internal name for a table that is to be created. The table part is the name that
+   * Generates an internal name for a new table. The table part is the name that
    * users see.
    */
   public TableName newName(String table) {
@@ -145,8 +145,8 @@ public final class TemporaryMetastore {
           alter(requireTable((String) arguments[0]), (List<?>) arguments[2]);
       case "get_table_statistics_req" -> statistics((TableStatsRequest) arguments[0]);
       case "update_table_column_statistics" -> storeStatistics((ColumnStatistics) arguments[0]);
-      // column statistics of partitions are not kept for temporary tables; the planner does without
-      // them
+      // column statistics of partitions are not kept for temporary tables; the planner works
+      // without them
       case "get_aggr_stats_for" -> new AggrStats(List.of(), 0);
       case "get_partitions_statistics_req" -> new PartitionsStatsResult(new HashMap<>());
       case "update_partition_column_statistics", "set_aggr_stats_for" -> true;

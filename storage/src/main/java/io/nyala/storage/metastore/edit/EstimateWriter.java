@@ -56,7 +56,7 @@ public final class EstimateWriter {
    * The write that stores the statistics. The metastore uses its write id to prevent a concurrent
    * Hive writer from setting the accuracy mark.
    *
-   * @param visibleWrites the writes that it has seen, as text
+   * @param visibleWrites the serialized list of the writes that this write has seen
    */
   public record Author(long writeId, String visibleWrites) {}
 
@@ -73,8 +73,8 @@ public final class EstimateWriter {
       Optional<Author> author) {
     try {
       if (!columns.isEmpty()) {
-        // the metastore accepts column statistics only if the accuracy mark is absent, and then
-        // sets a part of the mark again
+        // The mark is removed twice. The metastore accepts column statistics only if the mark is
+        // absent, and partly sets the mark again when it stores them.
         alter(table, partitions, Optional.empty(), false);
         storeColumns(table, columns);
       }
@@ -95,7 +95,7 @@ public final class EstimateWriter {
   /**
    * Removes the accuracy mark.
    *
-   * @param figures whether to store the figures too; otherwise only marked objects are changed
+   * @param figures whether to also store row counts, file counts and sizes
    */
   private void alter(
       TableSnapshot table,

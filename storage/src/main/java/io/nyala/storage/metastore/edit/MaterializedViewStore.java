@@ -20,7 +20,7 @@ import org.apache.hadoop.hive.metastore.api.SourceTable;
 import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
- * Materialized views, stored as Hive stores them: a table of type MATERIALIZED_VIEW with the text
+ * Creates and updates materialized views in the metastore. As in Hive, a view is a table of type MATERIALIZED_VIEW with the text
  * of the query and the names of its source tables. Callers have authorized the request.
  * Thread-safe; blocks on the metastore.
  */
@@ -40,7 +40,7 @@ public final class MaterializedViewStore {
   }
 
   /**
-   * What a materialized view is computed from.
+   * The query and the source tables of a materialized view.
    *
    * @param originalText the query as written
    * @param expandedText the query with all names qualified

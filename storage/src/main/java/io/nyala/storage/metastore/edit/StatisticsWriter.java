@@ -44,8 +44,7 @@ public final class StatisticsWriter {
   private static final int PARTITION_BATCH = 500;
 
   /**
-   * Number of column statistics, counted over all partitions, that are stored with one call. One of
-   * them can take 16 KiB.
+   * Number of column statistics, counted over all partitions, that are stored with one call. The statistics of one column can take 16 KiB.
    */
   private static final int COLUMN_BATCH = 2_000;
 
@@ -131,7 +130,7 @@ public final class StatisticsWriter {
     }
   }
 
-  /** Marks the row counts of partitions as unknown. Their sizes stay as estimates. */
+  /** Marks the row counts of partitions as unknown. The stored sizes are kept as estimates. */
   public void clearRowCounts(TableName name, List<String> partitions) {
     updateRows(
         name,
@@ -294,9 +293,9 @@ public final class StatisticsWriter {
   }
 
   /**
-   * Stores the statistics of several partitions with one call, which takes a tenth of the time.
+   * Stores the statistics of several partitions with one call, which is about ten times faster than one call per partition.
    *
-   * @return false if the metastore rejects the call. For this call it bypasses its object store and
+   * @return false if the metastore rejects the call. For this call the metastore bypasses its object store and
    *     writes to its database directly, which the database or an event listener may not support
    */
   private boolean storeTogether(TableName table, List<ColumnStatistics> statistics) {

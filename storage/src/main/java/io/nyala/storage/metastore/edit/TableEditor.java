@@ -87,8 +87,7 @@ public final class TableEditor {
   }
 
   /**
-   * Adds tags to the tags that the table's parameters have at that moment, including those that
-   * others added meanwhile.
+   * Adds column tags to the table's current parameters. Tags that other statements added concurrently are kept.
    *
    * @param tags by column; if empty, nothing happens
    */
@@ -124,7 +123,7 @@ public final class TableEditor {
   }
 
   /**
-   * Sets the table's location. The stored statistics stop counting as accurate, as they describe
+   * Sets the table's location. The stored statistics are no longer marked as accurate, as they describe
    * the rows at the old location.
    */
   public void setLocation(TableName name, String user, String location) {
@@ -295,7 +294,8 @@ public final class TableEditor {
     Map<String, String> stored = before.isSetParameters() ? before.getParameters() : Map.of();
     if ("false".equalsIgnoreCase(stored.get("engine.hive.lock-enabled"))
         && stored.containsKey("metadata_location")) {
-      // Iceberg's writers take no lock on this table: fail instead of undoing a commit (HIVE-26882)
+      // Iceberg writers do not lock this table. The change is made conditional, so that it fails
+      // instead of overwriting a concurrent commit (HIVE-26882).
       environment.putToProperties("expected_parameter_key", "metadata_location");
       environment.putToProperties("expected_parameter_value", stored.get("metadata_location"));
     }

@@ -27,9 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and removes the directories of tables and partitions when {@linkplain
  * HdfsAccess#isImpersonating impersonation} is on. Directories are created as the requesting user
- * before the metastore learns of the table, and removed as the user after the metastore has dropped
- * the table. So the metastore finds nothing to create and is told to delete nothing, which it would
- * do with the service's permissions. Without impersonation the metastore does all of this.
+ * before the table is registered in the metastore, and removed as the user after the metastore has dropped
+ * the table. The metastore, which would act with the service's permissions, therefore never creates or deletes them. Without impersonation the metastore does all of this.
  * Thread-safe; blocks on the NameNode.
  */
 final class TableFiles {
@@ -75,8 +74,7 @@ final class TableFiles {
   /**
    * Returns the location that the metastore would choose for a database.
    *
-   * @throws NyalaException INVALID_CONFIGURATION if the site files do not name the warehouse
-   *     directory
+   * @throws NyalaException INVALID_CONFIGURATION if the site files do not configure the warehouse directory
    */
   String defaultLocation(String database) {
     String warehouse =
@@ -109,7 +107,7 @@ final class TableFiles {
 
   /**
    * Returns the location that the metastore would choose for a managed table, as its class
-   * Warehouse does. If the site files do not name the warehouse, the database's directory is used.
+   * Warehouse does. If the site files do not configure the warehouse, the database's directory is used.
    */
   String managedLocation(DatabaseInfo database, String table) {
     if (!database.managedLocation().isEmpty()) {
@@ -233,7 +231,7 @@ final class TableFiles {
   }
 
   /**
-   * Checks that the user may remove some directories. Directories that do not exist are ignored.
+   * Checks that the user may remove the given directories. Directories that do not exist are ignored.
    *
    * @throws NyalaException ACCESS_DENIED
    */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Guards the column types of RC files with LazyBinaryColumnarSerDe. These files do not record their
+ * Rejects incompatible column type changes for RC files with LazyBinaryColumnarSerDe. These files do not record their
  * types, so a column that is read with another type gives wrong values, often without an error.
  */
 public final class BinaryColumnTypes {
@@ -68,7 +68,7 @@ public final class BinaryColumnTypes {
     }
   }
 
-  /** Returns a partition's format with a mark for each column that the table has changed since. */
+  /** Returns a partition's format with a mark for each column whose type in the table is incompatible with its type in the partition. */
   static StorageFormat markChanged(StorageFormat format, List<Column> own, List<Column> table) {
     Map<String, String> marks = new HashMap<>();
     for (int i = 0; i < Math.min(own.size(), table.size()); i++) {

@@ -90,7 +90,7 @@ public enum FileFormat {
     this.alias = alias;
   }
 
-  /** Returns the format that a user names after STORED AS. The keyword's case does not matter. */
+  /** Returns the format for a keyword of STORED AS. The keyword's case does not matter. */
   public static Optional<FileFormat> named(String word) {
     String upper = word.toUpperCase(Locale.ROOT);
     return Arrays.stream(values())
@@ -102,8 +102,7 @@ public enum FileFormat {
   /**
    * Returns the format that belongs to a serde and an input format.
    *
-   * @param input class name of the input format; empty for the one that the serde normally goes
-   *     with
+   * @param input class name of the input format; empty for the serde's default input format
    */
   public static Optional<FileFormat> ofSerde(String serde, Optional<String> input) {
     return Arrays.stream(values())
@@ -113,8 +112,7 @@ public enum FileFormat {
   }
 
   /**
-   * Returns whether the format can be named after STORED AS. The other formats are named by their
-   * serde.
+   * Returns whether the format has a STORED AS keyword. The other formats are selected with ROW FORMAT SERDE.
    */
   private boolean hasKeyword() {
     return switch (this) {

@@ -177,8 +177,7 @@ public final class MetastoreObjects {
   }
 
   /**
-   * Returns the partition's parameters, with a mark if its buckets differ from the table's present
-   * ones.
+   * Returns the partition's parameters, plus the marker {@code BUCKETS_ALTERED} if its bucketing differs from the table's current bucketing.
    */
   private static Map<String, String> parameters(TableSnapshot table, Partition partition) {
     Map<String, String> parameters =

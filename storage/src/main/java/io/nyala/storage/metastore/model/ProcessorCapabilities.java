@@ -17,7 +17,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
  * obey the access type. Hive 3.1 sets none.
  */
 public final class ProcessorCapabilities {
-  /** Without these capabilities the metastore returns tables altered or refuses to create them. */
+  /** The capabilities that Nyala declares. Without them the metastore modifies the table definitions that it returns, or refuses to create tables. */
   public static final List<String> ALL =
       List.of(
           "EXTREAD",
@@ -57,7 +57,7 @@ public final class ProcessorCapabilities {
   }
 
   /**
-   * Skips views of both kinds. Their access types describe Hive's own way to maintain them, and
+   * Throws if the table's access type is NONE or {@code insufficient}. Views and materialized views are exempt: their access types describe how Hive maintains them, and
    * never allow writing.
    */
   private static void require(Table table, byte insufficient, String verb) {

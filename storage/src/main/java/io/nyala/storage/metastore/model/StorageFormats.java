@@ -59,7 +59,7 @@ public final class StorageFormats {
     return format.serdeLibrary().equals(REGEX) || format.serdeLibrary().equals(CONTRIB_REGEX);
   }
 
-  /** Returns whether the delimiter between fields is a text instead of one byte. */
+  /** Returns whether the delimiter between fields is a string instead of one byte. */
   public static boolean isMultiDelimited(StorageFormat format) {
     return format.serdeLibrary().equals(MULTI_DELIMIT)
         || format.serdeLibrary().equals(CONTRIB_MULTI_DELIMIT);
@@ -110,8 +110,7 @@ public final class StorageFormats {
   }
 
   /**
-   * Returns the format of the files of a transactional table. Their kind is UNSUPPORTED elsewhere,
-   * so that no statement writes such a table as if it were a plain one.
+   * Returns the format of the files of a transactional table. The table's own format has the kind UNSUPPORTED, so that no statement writes it as a non-transactional table.
    */
   public static StorageFormat readable(StorageFormat transactional) {
     return new StorageFormat(

@@ -4,7 +4,7 @@ import io.nyala.spi.catalog.TableKind;
 import io.nyala.spi.catalog.TableName;
 
 /**
- * What a listing shows of a table without loading the table.
+ * The attributes of a table that can be listed without loading the table.
  *
  * @param owner a user; empty if the table has no owner, or if a role or a group owns it
  */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What Hive's parameter {@code COLUMN_STATS_ACCURATE} of a table or partition says: which stored
+ * The parsed value of Hive's table or partition parameter {@code COLUMN_STATS_ACCURATE}. It lists which stored
  * statistics cover all rows, because nobody changed the rows without updating the statistics.
  *
  * @param basic whether the row count is accurate
@@ -26,7 +26,7 @@ public record AccurateStatistics(boolean basic, Set<String> columns) {
     columns = Set.copyOf(columns);
   }
 
-  /** Reads the parameter. If it is missing or cannot be parsed, no statistics count as accurate. */
+  /** Reads the parameter. If it is missing or cannot be parsed, no statistics are considered accurate. */
   public static AccurateStatistics of(Map<String, String> parameters) {
     boolean basic = false;
     Set<String> columns = new HashSet<>();

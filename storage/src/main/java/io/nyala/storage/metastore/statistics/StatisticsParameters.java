@@ -5,8 +5,7 @@ import java.util.Set;
 
 /**
  * Recognizes table and partition parameters that reveal something about the rows: their number, the
- * size of their files, the least and greatest value of a column. Hive stores counts there; Spark,
- * Impala and Iceberg store more.
+ * size of their files, the least and greatest value of a column. Hive stores only counts and sizes in parameters; Spark, Impala and Iceberg store more details.
  */
 public final class StatisticsParameters {
   private static final Set<String> NAMES =
@@ -19,8 +18,8 @@ public final class StatisticsParameters {
           "numPartitions",
           "rawDataSize",
           "snapshot-count",
-          // Iceberg: the paths count the commits, and the others name columns or have default
-          // values
+          // Iceberg: the metadata paths reveal the number of commits. The other parameters contain
+          // column names or default values.
           "metadata_location",
           "previous_metadata_location",
           "current-schema",

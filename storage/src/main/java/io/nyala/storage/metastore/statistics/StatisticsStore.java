@@ -52,8 +52,7 @@ public final class StatisticsStore {
   }
 
   /**
-   * Returns aggregated statistics over some partitions. The row count and the size are unknown if
-   * they are unknown for one partition. A column is included if its statistics cover at least half
+   * Returns aggregated statistics over the given partitions. The row count and the size are unknown if they are unknown for any partition. A column is included if its statistics cover at least half
    * of the rows.
    */
   public TableStatistics read(
@@ -151,7 +150,7 @@ public final class StatisticsStore {
 
   /**
    * Returns column statistics by partition. Partitions without statistics are left out; an
-   * unpartitioned table counts as one partition with an empty name.
+   * unpartitioned table is treated as one partition with an empty name.
    *
    * @param rows number of rows by partition
    */
@@ -201,7 +200,7 @@ public final class StatisticsStore {
           : stats.getColStats();
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof TException) || e.getCause() instanceof TTransportException) {
-        throw e; // the metastore did not answer: the statement fails, as the next one may succeed
+        throw e; // only errors that the metastore itself reports are ignored
       }
       // Hive 4.0 cannot aggregate a column that has only NULLs in some partitions
       LOG.info("Planning without column statistics of {}: {}", table.name(), e.getMessage());
