@@ -44,14 +44,14 @@ import org.slf4j.LoggerFactory;
  * transaction. So there is nothing to recover: the metastore aborts the transaction of a dead
  * coordinator, and its cleaner removes the directories.
  *
- * <p>Tasks do not write into these directories themselves. An executor that the coordinator considers lost
- * could otherwise add a file after the commit.
+ * <p>Tasks do not write into these directories themselves. An executor that the coordinator
+ * considers lost could otherwise add a file after the commit.
  */
 final class AcidCommit implements StagedWrite {
   private static final Logger LOG = LoggerFactory.getLogger(AcidCommit.class);
 
   /** Content of the only file in a base directory without rows, as Hive's TRUNCATE writes it. */
-  private static final String TRUNCATED =
+  private static final String TRUNCATED_METADATA =
       "{\"thisFileVersion\":\"0\",\"dataFormat\":\"truncated\"}";
 
   private final AcidWriter.Services services;
@@ -62,7 +62,7 @@ final class AcidCommit implements StagedWrite {
   private final CancellationToken cancellation;
 
   /** The directories that an abort removes. */
-  private final Queue<Path> created = new ConcurrentLinkedQueue<>();
+  private final Queue<Path> createdDirectories = new ConcurrentLinkedQueue<>();
 
   private boolean ended;
 
@@ -95,16 +95,16 @@ final class AcidCommit implements StagedWrite {
 
   @Override
   public List<Result> commit(List<Output> outputs) {
-    List<List<PartitionFiles>> placed = new ArrayList<>();
+    List<List<PartitionFiles>> filesByTarget = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (int i = 0; i < outputs.size(); i++) {
       AcidTarget target = targets.get(i);
       Output output = outputs.get(i);
       List<WrittenFile> files = output.report().files();
-      placed.add(target.place(files, target.touched(output.emptied(target.overwrites()))));
+      filesByTarget.add(target.place(files, target.touched(output.emptied(target.overwrites()))));
       results.add(target.result(files));
     }
-    publish(placed, outputs.stream().map(Output::report).toList());
+    publish(filesByTarget, outputs.stream().map(Output::report).toList());
     return results;
   }
 
@@ -116,8 +116,8 @@ final class AcidCommit implements StagedWrite {
         List.of(new SinkReport(List.of(), List.of())));
   }
 
-  private void publish(List<List<PartitionFiles>> placed, List<SinkReport> reports) {
-    requireSeparate(placed);
+  private void publish(List<List<PartitionFiles>> filesByTarget, List<SinkReport> reports) {
+    requireSeparate(filesByTarget);
     // Checks that the transaction is still open. After an abort the metastore may discard the write
     // id, and readers would then treat new files as committed.
     boolean unused =
@@ -129,8 +129,8 @@ final class AcidCommit implements StagedWrite {
     List<Directory> directories = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
       AcidTarget target = targets.get(i);
-      register(target, placed.get(i));
-      for (PartitionFiles partition : placed.get(i)) {
+      registerPartitions(target, filesByTarget.get(i));
+      for (PartitionFiles partition : filesByTarget.get(i)) {
         Path location = hdfs.qualify(partition.location());
         partition
             .directories()
@@ -141,10 +141,10 @@ final class AcidCommit implements StagedWrite {
       }
     }
     services.faults().reach("storage.transaction.before-moves", cancellation);
-    services.parallel().forEach(directories, this::fill);
+    services.parallel().forEach(directories, this::moveFilesInto);
     cancellation.preventCancellation();
     for (int i = 0; i < targets.size(); i++) {
-      describe(targets.get(i), placed.get(i), reports.get(i));
+      updateStatistics(targets.get(i), filesByTarget.get(i), reports.get(i));
     }
     services.faults().reach("storage.transaction.before-commit");
     commitTransaction();
@@ -155,12 +155,12 @@ final class AcidCommit implements StagedWrite {
   /**
    * Checks that no other INSERT of the statement writes a partition that one of them overwrites.
    */
-  private void requireSeparate(List<List<PartitionFiles>> placed) {
+  private void requireSeparate(List<List<PartitionFiles>> filesByTarget) {
     Map<List<Object>, Boolean> overwritten = new HashMap<>();
     for (int i = 0; i < targets.size(); i++) {
       AcidTarget target = targets.get(i);
       TableName table = target.destination().table().name();
-      for (PartitionFiles partition : placed.get(i)) {
+      for (PartitionFiles partition : filesByTarget.get(i)) {
         Boolean before = overwritten.put(List.of(table, partition.name()), target.overwrites());
         if (before != null && (before || target.overwrites())) {
           throw new NyalaException(
@@ -176,9 +176,10 @@ final class AcidCommit implements StagedWrite {
   }
 
   /**
-   * Registers the partitions with the transaction and adds the new ones to the metastore. This precedes the file moves, so that the metastore's cleaner finds the files after an abort.
+   * Registers the partitions with the transaction and adds the new ones to the metastore. This
+   * precedes the file moves, so that the metastore's cleaner finds the files after an abort.
    */
-  private void register(AcidTarget target, List<PartitionFiles> partitions) {
+  private void registerPartitions(AcidTarget target, List<PartitionFiles> partitions) {
     if (target.destination().isDynamic() && !partitions.isEmpty()) {
       transaction.addPartitions(
           target.destination().table().name(),
@@ -215,7 +216,7 @@ final class AcidCommit implements StagedWrite {
     }
   }
 
-  private void fill(Directory directory) {
+  private void moveFilesInto(Directory directory) {
     cancellation.check();
     if (hdfs.statusOrNull(directory.path()) != null) {
       throw new NyalaException(
@@ -225,10 +226,10 @@ final class AcidCommit implements StagedWrite {
               + " exists already. It may be left from a dropped table of"
               + " the same name; ask an administrator to remove that table's files");
     }
-    created.add(directory.path());
+    createdDirectories.add(directory.path());
     hdfs.createDirectory(directory.path());
     if (directory.files().isEmpty()) {
-      writeFile(new Path(directory.path(), WriteNames.METADATA_FILE), TRUNCATED);
+      writeFile(new Path(directory.path(), WriteNames.METADATA_FILE), TRUNCATED_METADATA);
     } else if (directory.keyed()) {
       writeFile(new Path(directory.path(), WriteNames.VERSION_FILE), "2");
     }
@@ -252,8 +253,12 @@ final class AcidCommit implements StagedWrite {
     }
   }
 
-  /** Updates the statistics. Hive must not treat the old statistics as accurate once the rows are committed. */
-  private void describe(AcidTarget target, List<PartitionFiles> partitions, SinkReport report) {
+  /**
+   * Updates the statistics. Hive must not treat the old statistics as accurate once the rows are
+   * committed.
+   */
+  private void updateStatistics(
+      AcidTarget target, List<PartitionFiles> partitions, SinkReport report) {
     TableSnapshot table = target.destination().table();
     Map<String, Growth> growth = new LinkedHashMap<>();
     partitions.forEach(partition -> growth.put(partition.name(), target.growth(partition)));
@@ -271,7 +276,7 @@ final class AcidCommit implements StagedWrite {
       if (e.code() == ErrorCode.TRANSACTION_ABORTED) {
         throw e;
       }
-      created.clear(); // the metastore may have committed
+      createdDirectories.clear(); // the metastore may have committed
       throw new NyalaException(
           ErrorCode.METASTORE_ERROR,
           "It is not known whether the write to "
@@ -290,7 +295,7 @@ final class AcidCommit implements StagedWrite {
     }
     ended = true;
     try {
-      services.parallel().forEach(List.copyOf(created), hdfs::delete);
+      services.parallel().forEach(List.copyOf(createdDirectories), hdfs::delete);
     } catch (NyalaException e) {
       LOG.warn(
           "Cannot delete the directories of failed query {}; readers ignore them until the"

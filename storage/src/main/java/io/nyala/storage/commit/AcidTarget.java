@@ -36,13 +36,14 @@ final class AcidTarget {
   private final Author author;
 
   /** The partitions that existed when the locks were granted, by the names that sinks give them. */
-  private final Map<String, PartitionSnapshot> existing = new HashMap<>();
+  private final Map<String, PartitionSnapshot> existingPartitions = new HashMap<>();
 
   /**
    * The files that a write adds to one partition.
    *
    * @param isNew whether the metastore does not have the partition yet
-   * @param directories the files by the name of their directory; the base directory of an overwrite can have no files
+   * @param directories the files by the name of their directory; the base directory of an overwrite
+   *     can have no files
    */
   record PartitionFiles(
       String name, String location, boolean isNew, Map<String, List<WrittenFile>> directories) {}
@@ -54,7 +55,8 @@ final class AcidTarget {
     this.author = new Author(keys.writeId(), snapshot.visibleWrites(table).text());
     for (PartitionSnapshot partition : snapshot.partitions(table)) {
       PartitionSnapshot other =
-          existing.put(keys.changesRows() ? nameByValues(partition) : partition.name(), partition);
+          existingPartitions.put(
+              keys.changesRows() ? nameByValues(partition) : partition.name(), partition);
       if (other != null) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
@@ -71,8 +73,9 @@ final class AcidTarget {
   }
 
   /**
-   * Returns the canonical name of a partition, built from its typed values. Changed rows of a directory such as
-   * {@code month=01} are staged as {@code month=1}, and must return to their own partition.
+   * Returns the canonical name of a partition, built from its typed values. Changed rows of a
+   * directory such as {@code month=01} are staged as {@code month=1}, and must return to their own
+   * partition.
    */
   private String nameByValues(PartitionSnapshot partition) {
     return PartitionNames.name(
@@ -102,7 +105,7 @@ final class AcidTarget {
 
   /** Returns the names of the partitions that a write creates or empties even without new rows. */
   List<String> touched(WriteTransaction.Emptied emptied) {
-    return emptied.of(table, existing);
+    return emptied.of(table, existingPartitions);
   }
 
   /**
@@ -121,9 +124,9 @@ final class AcidTarget {
       }
     }
     for (WrittenFile file : files) {
-      PartitionSnapshot known = existing.get(file.partitionName());
-      if (known != null) {
-        ChangePlanner.requireSameFormat(table, known);
+      PartitionSnapshot existingPartition = existingPartitions.get(file.partitionName());
+      if (existingPartition != null) {
+        ChangePlanner.requireSameFormat(table, existingPartition);
       }
       int slash = file.fileName().indexOf('/');
       partitions
@@ -137,10 +140,11 @@ final class AcidTarget {
   }
 
   private PartitionFiles partition(String name) {
-    PartitionSnapshot known = existing.get(name);
-    return known == null
+    PartitionSnapshot existingPartition = existingPartitions.get(name);
+    return existingPartition == null
         ? new PartitionFiles(name, table.location() + "/" + name, true, new LinkedHashMap<>())
-        : new PartitionFiles(known.name(), known.location(), false, new LinkedHashMap<>());
+        : new PartitionFiles(
+            existingPartition.name(), existingPartition.location(), false, new LinkedHashMap<>());
   }
 
   Growth growth(PartitionFiles partition) {
@@ -162,16 +166,20 @@ final class AcidTarget {
     return file.fileName().startsWith(WriteNames.deleteDelta(writeId(), keys.statement()) + "/");
   }
 
-  /** Returns the changes of column statistics. Stored statistics of transactional tables are only estimates, so the new values of every column are merged, whether the stored ones are accurate or not. */
+  /**
+   * Returns the changes of column statistics. Stored statistics of transactional tables are only
+   * estimates, so the new values of every column are merged, whether the stored ones are accurate
+   * or not.
+   */
   List<StatisticsDelta> columnChanges(SinkReport report) {
     Set<String> columns = table.columns().stream().map(Column::name).collect(Collectors.toSet());
     return ChangePlanner.columnChanges(
         report,
         name ->
             new ChangePlanner.Kept(
-                overwrites() || !existing.containsKey(name)
+                overwrites() || !existingPartitions.containsKey(name)
                     ? 0
-                    : ChangePlanner.rowsBefore(existing.get(name)),
+                    : ChangePlanner.rowsBefore(existingPartitions.get(name)),
                 columns));
   }
 

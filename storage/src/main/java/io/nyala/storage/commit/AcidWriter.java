@@ -31,7 +31,14 @@ import java.util.stream.Collectors;
  * Thread-safe; blocks on metastore and NameNode.
  *
  * <p>A statement reads its targets only after it holds their locks, so it sees the result of every
- * writer for which it has waited. Write ids must increase in the order in which writers get the locks, for two reasons. A compaction would discard a delete marker for a row that a higher write id has inserted. And the base directory of an overwrite hides only lower write ids. <p>A statement therefore never sees a higher write id than its own. If a write with a higher id has already committed, the statement restarts with a new transaction. The exception is an update or overwrite that only INSERTs have overtaken: it continues and treats those INSERTs as later writes. Otherwise a steady stream of INSERTs would make it restart forever.
+ * writer for which it has waited. Write ids must increase in the order in which writers get the
+ * locks, for two reasons. A compaction would discard a delete marker for a row that a higher write
+ * id has inserted. And the base directory of an overwrite hides only lower write ids.
+ *
+ * <p>A statement therefore never sees a higher write id than its own. If a write with a higher id
+ * has already committed, the statement restarts with a new transaction. The exception is an update
+ * or overwrite that only INSERTs have overtaken: it continues and treats those INSERTs as later
+ * writes. Otherwise a steady stream of INSERTs would make it restart forever.
  */
 public final class AcidWriter {
   private final WriterTransactions transactions;
@@ -94,10 +101,10 @@ public final class AcidWriter {
             cancellation.runInterruptibly(
                 () -> {
                   tables.keySet().forEach(table -> writeIds.put(table, transaction.writeId(table)));
-                  return transaction.lock(places(destinations), cancellation, remainingMillis);
+                  return transaction.lock(lockTargets(destinations), cancellation, remainingMillis);
                 });
         if (cancellation.runInterruptibly(
-            () -> pin(destinations, tables, writeIds, transaction, snapshot))) {
+            () -> tryPinSnapshot(destinations, tables, writeIds, transaction, snapshot))) {
           return stage(destinations, writeIds, transaction, lock, snapshot, cancellation);
         }
         transaction.abort();
@@ -115,7 +122,10 @@ public final class AcidWriter {
             + " ms; run the statement again");
   }
 
-  /** Opens a transaction. Aborts it again if the statement is cancelled just as the metastore responds. */
+  /**
+   * Opens a transaction. Aborts it again if the statement is cancelled just as the metastore
+   * responds.
+   */
   private Transaction open(String queryId, String tables, CancellationToken cancellation) {
     List<Transaction> opened = new ArrayList<>();
     try {
@@ -144,15 +154,18 @@ public final class AcidWriter {
     }
   }
 
-  private static List<LockedPlace> places(List<Destination> destinations) {
+  private static List<LockedPlace> lockTargets(List<Destination> destinations) {
     return destinations.stream()
         .map(to -> new LockedPlace(to.table().name(), to.partition(), to.isDynamic(), to.intent()))
         .distinct()
         .toList();
   }
 
-  /** Determines the writes that the statement sees. Returns false if the statement must restart with new write ids. */
-  private static boolean pin(
+  /**
+   * Determines the writes that the statement sees. Returns false if the statement must restart with
+   * new write ids.
+   */
+  private static boolean tryPinSnapshot(
       List<Destination> destinations,
       Map<TableName, TableSnapshot> tables,
       Map<TableName, Long> writeIds,

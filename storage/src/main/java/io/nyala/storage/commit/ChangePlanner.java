@@ -44,7 +44,7 @@ final class ChangePlanner {
   private final WriteTransactions writer;
   private final WriteTransactions.Target target;
   private final String stagingLocation;
-  private final Map<String, String> origins = new HashMap<>();
+  private final Map<String, String> originsByStagingPath = new HashMap<>();
   private final String hdfsUser;
   private final Map<String, Kept> existingRows = new HashMap<>();
 
@@ -62,7 +62,7 @@ final class ChangePlanner {
     this.writer = writer;
     this.target = target;
     this.stagingLocation = intended.stagingLocation();
-    intended.moves().forEach(taken -> origins.put(taken.target(), taken.source()));
+    intended.moves().forEach(taken -> originsByStagingPath.put(taken.target(), taken.source()));
     this.hdfsUser = hdfsUser;
   }
 
@@ -105,15 +105,19 @@ final class ChangePlanner {
     List<PartitionChange> changes = new ArrayList<>();
     byPartition.forEach(
         (name, written) -> {
-          PartitionSnapshot known = existing.get(name);
+          PartitionSnapshot existingPartition = existing.get(name);
           if (!written.isEmpty()) {
-            requireSameFormat(target.table(), known == null ? whole(current) : known);
+            requireSameFormat(
+                target.table(), existingPartition == null ? whole(current) : existingPartition);
           }
           List<DataFile> old = oldFiles.getOrDefault(name, List.of());
           String location =
               writer
                   .hdfs()
-                  .qualify(known == null ? current.location() + "/" + name : known.location())
+                  .qualify(
+                      existingPartition == null
+                          ? current.location() + "/" + name
+                          : existingPartition.location())
                   .toString();
           written.forEach(
               file ->
@@ -121,12 +125,13 @@ final class ChangePlanner {
                       new Move(
                           file.stagingPath(),
                           location + "/" + file.fileName(),
-                          origins.getOrDefault(file.stagingPath(), ""))));
+                          originsByStagingPath.getOrDefault(file.stagingPath(), ""))));
           requireNewNames(written, old);
           if (target.overwrite()) {
             old.forEach(file -> deletes.add(ReplacedFile.of(file)));
           }
-          PartitionChange change = planPartitionChange(name, location, written, known, old);
+          PartitionChange change =
+              planPartitionChange(name, location, written, existingPartition, old);
           changes.add(
               target.overwrite() || !earlier.containsKey(name)
                   ? change
@@ -140,8 +145,8 @@ final class ChangePlanner {
   }
 
   /**
-   * Lists the existing files of all partitions that the write touches, in one batch. The directory of a
-   * new partition may also have files: dropping a partition of an external table leaves them.
+   * Lists the existing files of all partitions that the write touches, in one batch. The directory
+   * of a new partition may also have files: dropping a partition of an external table leaves them.
    */
   private static Map<String, List<DataFile>> listExistingFiles(
       QuerySnapshot present,
@@ -150,8 +155,8 @@ final class ChangePlanner {
       Map<String, List<WrittenFile>> touched) {
     List<PartitionSnapshot> partitions = new ArrayList<>();
     for (String name : touched.keySet()) {
-      PartitionSnapshot known = existing.get(name);
-      partitions.add(known == null ? newPartition(current, name) : known);
+      PartitionSnapshot existingPartition = existing.get(name);
+      partitions.add(existingPartition == null ? newPartition(current, name) : existingPartition);
     }
     Map<String, List<DataFile>> files = new HashMap<>();
     if (!partitions.isEmpty()) {
@@ -211,10 +216,10 @@ final class ChangePlanner {
    * on. File names contain the query id, so this happens only if a query id is used twice.
    */
   private void requireNewNames(List<WrittenFile> written, List<DataFile> old) {
-    Set<String> known = new HashSet<>();
-    old.forEach(file -> known.add(file.name()));
+    Set<String> existingPartition = new HashSet<>();
+    old.forEach(file -> existingPartition.add(file.name()));
     for (WrittenFile file : written) {
-      if (!known.add(file.fileName())) {
+      if (!existingPartition.add(file.fileName())) {
         throw new NyalaException(
             ErrorCode.INTERNAL_ERROR,
             "Table "
@@ -248,7 +253,7 @@ final class ChangePlanner {
       String name,
       String location,
       List<WrittenFile> written,
-      @Nullable PartitionSnapshot known,
+      @Nullable PartitionSnapshot existingPartition,
       List<DataFile> old) {
     long files = written.size();
     long bytes = written.stream().mapToLong(WrittenFile::bytes).sum();
@@ -257,13 +262,16 @@ final class ChangePlanner {
       files += old.size();
       bytes += old.stream().mapToLong(DataFile::length).sum();
       AccurateStatistics accurate =
-          AccurateStatistics.of(known == null ? Map.of() : known.parameters());
-      long before = known != null && accurate.basic() ? rowsBefore(known) : -1;
+          AccurateStatistics.of(
+              existingPartition == null ? Map.of() : existingPartition.parameters());
+      long before =
+          existingPartition != null && accurate.basic() ? rowsBefore(existingPartition) : -1;
       rows = WriteTransaction.plus(rows, before);
       existingRows.put(name, new Kept(before, accurate.columns()));
     }
     List<String> values = name.isEmpty() ? List.of() : PartitionNames.values(name);
-    return new PartitionChange(name, values, location, files, bytes, rows, known == null);
+    return new PartitionChange(
+        name, values, location, files, bytes, rows, existingPartition == null);
   }
 
   /** Returns the row count in a partition's parameters, or -1 if there is none. */

@@ -75,7 +75,8 @@ public final class CommitSteps {
     void updateColumns(TableSnapshot table, List<StatisticsDelta> changes);
 
     /**
-     * Undoes {@link #apply}, whether it ran completely, partly or not at all. An added partition is kept if other writers have created files in it. Idempotent.
+     * Undoes {@link #apply}, whether it ran completely, partly or not at all. An added partition is
+     * kept if other writers have created files in it. Idempotent.
      *
      * @param hdfsUser the user who owns the partitions' directories
      */
@@ -119,14 +120,16 @@ public final class CommitSteps {
     if (record.hdfsUser().isEmpty()) {
       return;
     }
-    HdfsPermissionCheck rights = new HdfsPermissionCheck(hdfs.as(record.hdfsUser()));
-    Set<Path> filled = new LinkedHashSet<>();
-    Map<Path, List<String>> emptied = new LinkedHashMap<>();
+    HdfsPermissionCheck permissions = new HdfsPermissionCheck(hdfs.as(record.hdfsUser()));
+    Set<Path> directoriesToFill = new LinkedHashSet<>();
+    Map<Path, List<String>> deletionsByDirectory = new LinkedHashMap<>();
     for (TableChange change : record.tables()) {
-      change.partitions().forEach(partition -> filled.add(new Path(partition.location())));
+      change
+          .partitions()
+          .forEach(partition -> directoriesToFill.add(new Path(partition.location())));
       for (ReplacedFile deleted : change.deletes()) {
         Path file = new Path(deleted.path());
-        emptied
+        deletionsByDirectory
             .computeIfAbsent(file.getParent(), directory -> new ArrayList<>())
             .add(file.getName());
       }
@@ -134,10 +137,10 @@ public final class CommitSteps {
         requireServiceAccess(change);
       }
     }
-    parallel.forEach(List.copyOf(filled), rights::requireEntries);
+    parallel.forEach(List.copyOf(directoriesToFill), permissions::requireEntries);
     parallel.forEach(
-        List.copyOf(emptied.entrySet()),
-        files -> rights.requireRemovable(files.getKey(), files.getValue()));
+        List.copyOf(deletionsByDirectory.entrySet()),
+        files -> permissions.requireRemovable(files.getKey(), files.getValue()));
   }
 
   /**
@@ -239,19 +242,19 @@ public final class CommitSteps {
   /**
    * Returns whether a target's directory was removed after the commit decision, together with all
    * files in it. This happens if somebody drops a table whose writer has died; the other targets
-   * are then still completed. False if only the new files are missing, because the files
-   * that they replace must then stay.
+   * are then still completed. False if only the new files are missing, because the files that they
+   * replace must then stay.
    */
   private static boolean isTargetDropped(TableChange change, HdfsAccess files) {
     Path staging = new Path(change.stagingLocation());
-    Path around = staging.getParent();
+    Path stagingParent = staging.getParent();
     boolean gone =
         !change.moves().isEmpty()
             && files.statusOrNull(staging) == null
             && files.statusOrNull(
-                    around.getName().equals(WriteTransactions.STAGING)
-                        ? around.getParent()
-                        : around)
+                    stagingParent.getName().equals(WriteTransactions.STAGING)
+                        ? stagingParent.getParent()
+                        : stagingParent)
                 == null
             && Stream.concat(
                     change.moves().stream().map(Move::target),
@@ -270,7 +273,8 @@ public final class CommitSteps {
   /**
    * Returns whether a step after the commit decision can never succeed, so that the write must be
    * undone. This is so if new files are missing, or if HDFS does not let the user perform the step.
-   * A refused impersonation is not permanent, because it may affect only this host, and another coordinator can perform the step.
+   * A refused impersonation is not permanent, because it may affect only this host, and another
+   * coordinator can perform the step.
    */
   static boolean isPermanentFailure(CommitRecord record, NyalaException failure) {
     return isUndoable(record)
@@ -280,7 +284,9 @@ public final class CommitSteps {
   }
 
   /**
-   * Returns whether a write can be undone after its commit decision. The record of a write by the service user does not contain the original paths of LOAD DATA files, so these files could not be moved back.
+   * Returns whether a write can be undone after its commit decision. The record of a write by the
+   * service user does not contain the original paths of LOAD DATA files, so these files could not
+   * be moved back.
    */
   static boolean isUndoable(CommitRecord record) {
     return !record.hdfsUser().isEmpty()
@@ -342,7 +348,10 @@ public final class CommitSteps {
     }
   }
 
-  /** Deletes the replaced files and the staging directories, and marks the record as finished. Called after the new state has become visible. */
+  /**
+   * Deletes the replaced files and the staging directories, and marks the record as finished.
+   * Called after the new state has become visible.
+   */
   void finish(CommitRecord record) {
     faults.reach("storage.commit.before-deletes");
     HdfsAccess files = hdfs.as(record.hdfsUser());
@@ -360,7 +369,9 @@ public final class CommitSteps {
   }
 
   /**
-   * Deletes a replaced file. With impersonation it first checks that the same file still exists, for two reasons. HDFS checks the user's permission even if there is nothing to delete. And if HDFS refused the deletion for a long time, a different file may have the path now.
+   * Deletes a replaced file. With impersonation it first checks that the same file still exists,
+   * for two reasons. HDFS checks the user's permission even if there is nothing to delete. And if
+   * HDFS refused the deletion for a long time, a different file may have the path now.
    */
   private static void delete(ReplacedFile file, HdfsAccess files) {
     Path path = new Path(file.path());

@@ -32,13 +32,13 @@ public final class DeferredDeletions {
   }
 
   /** Writes a note about a directory that must be removed later. */
-  public void defer(HiddenDirectory left) {
-    Path note = new Path(log.directory(), left.path().getName() + SUFFIX);
+  public void defer(HiddenDirectory directory) {
+    Path note = new Path(log.directory(), directory.path().getName() + SUFFIX);
     try {
-      log.write(note, left.encode());
-      LOG.info("{} will be deleted later", left.path());
+      log.write(note, directory.encode());
+      LOG.info("{} will be deleted later", directory.path());
     } catch (NyalaException e) {
-      LOG.warn("Cannot delete {}; delete it manually: {}", left.path(), e.getMessage());
+      LOG.warn("Cannot delete {}; delete it manually: {}", directory.path(), e.getMessage());
     }
   }
 
@@ -56,14 +56,14 @@ public final class DeferredDeletions {
     }
   }
 
-  private void remove(Path note, HiddenDirectory left) {
+  private void remove(Path note, HiddenDirectory directory) {
     try {
-      hdfs.as(left.user()).remove(left);
+      hdfs.as(directory.user()).remove(directory);
     } catch (NyalaException e) {
       if (e.code() != ErrorCode.ACCESS_DENIED || !refusals.isLasting(note.getName())) {
         throw e;
       }
-      LOG.warn("Cannot delete {}; delete it manually: {}", left.path(), e.getMessage());
+      LOG.warn("Cannot delete {}; delete it manually: {}", directory.path(), e.getMessage());
     }
     refusals.forget(note.getName());
     hdfs.delete(note);

@@ -22,9 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves directories of tables and partitions that are renamed. The directory is moved first, then
- * the metastore is changed. If one of the two fails, or the coordinator dies in between, the metastore is authoritative: the directory is moved to the location that the metastore has. Until then the
- * commit directory contains a note file about the move, so that readers do not mistake a missing
- * directory for an empty one. Thread-safe; blocks on metastore and NameNode.
+ * the metastore is changed. If one of the two fails, or the coordinator dies in between, the
+ * metastore is authoritative: the directory is moved to the location that the metastore has. Until
+ * then the commit directory contains a note file about the move, so that readers do not mistake a
+ * missing directory for an empty one. Thread-safe; blocks on metastore and NameNode.
  */
 public final class DirectoryMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMoves.class);
@@ -58,13 +59,13 @@ public final class DirectoryMoves {
    * Moves a directory. Callers hold the table's lock and have checked that nothing exists at the
    * new location and that its parent exists.
    *
-   * @param announced changes the location in the metastore
+   * @param metastoreUpdate changes the location in the metastore
    * @return false if there is no such directory; nothing has changed then
    * @throws NyalaException ACCESS_DENIED if HDFS does not let the user move the directory; the
-   *     exception of {@code announced} if it changed nothing; METASTORE_ERROR if it is not known
-   *     yet whether it did
+   *     exception of {@code metastoreUpdate} if it changed nothing; METASTORE_ERROR if it is not
+   *     known yet whether it did
    */
-  public boolean move(DirectoryMove move, Runnable announced) {
+  public boolean move(DirectoryMove move, Runnable metastoreUpdate) {
     work.begin(move.queryId());
     try {
       log.begin(new DirectoryMove.Owned(work.coordinator(), move));
@@ -74,7 +75,7 @@ public final class DirectoryMoves {
         return false;
       }
       faults.reach("storage.move.before-metastore");
-      updateMetastore(move, announced);
+      updateMetastore(move, metastoreUpdate);
       faults.reach("storage.move.before-end");
       log.end(move);
       return true;
@@ -126,9 +127,9 @@ public final class DirectoryMoves {
    * Changes the metastore. If that fails, finds out whether the change was made nevertheless: only
    * the metastore's answer may have been lost.
    */
-  private void updateMetastore(DirectoryMove move, Runnable announced) {
+  private void updateMetastore(DirectoryMove move, Runnable metastoreUpdate) {
     try {
-      announced.run();
+      metastoreUpdate.run();
       if (!move.newTableName().equals(move.table())) {
         relocatePartitions(move);
       }
@@ -163,15 +164,16 @@ public final class DirectoryMoves {
 
   /**
    * Moves a directory to the location that the metastore has. The note about the move is deleted
-   * only when a check finds the directory in the right place, because a metastore call may still be in flight.
+   * only when a check finds the directory in the right place, because a metastore call may still be
+   * in flight.
    *
    * @return whether that location is the new one
    * @throws NyalaException if this is not possible yet
    */
   private boolean alignWithMetastore(DirectoryMove move) {
-    boolean hasNew = isRegisteredAt(move.newTableName(), move.to());
-    boolean hasOld = isRegisteredAt(move.table(), move.from());
-    if (!hasNew && !hasOld) {
+    boolean isNewRegistered = isRegisteredAt(move.newTableName(), move.to());
+    boolean isOldRegistered = isRegisteredAt(move.table(), move.from());
+    if (!isNewRegistered && !isOldRegistered) {
       LOG.warn(
           "Table {} was dropped while its directory was moved; files may remain in {}",
           move.table(),
@@ -182,26 +184,28 @@ public final class DirectoryMoves {
     HdfsAccess files = hdfs.as(move.hdfsUser());
     Path from = new Path(move.from());
     Path to = new Path(move.to());
-    boolean atOld = files.statusOrNull(from) != null;
-    boolean atNew = files.statusOrNull(to) != null;
+    boolean oldDirectoryExists = files.statusOrNull(from) != null;
+    boolean newDirectoryExists = files.statusOrNull(to) != null;
     // If the metastore has both locations but only one directory exists, the move did not take
     // effect: another statement created the table with the new name.
-    boolean moved = hasNew && (!hasOld || (atOld && atNew));
+    boolean moved =
+        isNewRegistered && (!isOldRegistered || (oldDirectoryExists && newDirectoryExists));
     if (moved && !move.newTableName().equals(move.table())) {
       relocatePartitions(move);
       editor.renameDirectoryWithTable(move.newTableName(), move.hdfsUser());
     }
-    Path place = moved ? to : from;
+    Path path = moved ? to : from;
     Path other = moved ? from : to;
-    if (!(moved ? atOld : atNew) || (atOld && atNew && hasOld && hasNew)) {
+    if (!(moved ? oldDirectoryExists : newDirectoryExists)
+        || (oldDirectoryExists && newDirectoryExists && isOldRegistered && isNewRegistered)) {
       log.end(move);
-    } else if ((atOld && atNew) || !files.rename(other, place)) {
+    } else if ((oldDirectoryExists && newDirectoryExists) || !files.rename(other, path)) {
       throw new NyalaException(
           ErrorCode.STORAGE_ERROR,
           "Cannot move files from "
               + other
               + " to "
-              + place
+              + path
               + ": the target directory exists already");
     }
     return moved;
@@ -219,29 +223,29 @@ public final class DirectoryMoves {
     }
     Map<String, String> locations = new HashMap<>();
     for (PartitionSnapshot partition : table.get().partitions()) {
-      String place = hdfs.qualify(partition.location()).toString();
-      if (place.startsWith(move.from() + "/")) {
-        locations.put(partition.name(), move.to() + place.substring(move.from().length()));
+      String path = hdfs.qualify(partition.location()).toString();
+      if (path.startsWith(move.from() + "/")) {
+        locations.put(partition.name(), move.to() + path.substring(move.from().length()));
       }
     }
     editor.relocatePartitions(table.get().snapshot(), locations);
   }
 
   /** Returns whether the metastore has the table, or a partition of it, at a location. */
-  private boolean isRegisteredAt(TableName table, String place) {
+  private boolean isRegisteredAt(TableName table, String path) {
     catalog.invalidate(table);
     return catalog
         .cached(table)
         .filter(
             found ->
-                isSameLocation(found.snapshot().location(), place)
+                isSameLocation(found.snapshot().location(), path)
                     || found.partitions().stream()
-                        .anyMatch(partition -> isSameLocation(partition.location(), place)))
+                        .anyMatch(partition -> isSameLocation(partition.location(), path)))
         .isPresent();
   }
 
-  private boolean isSameLocation(String location, String place) {
-    return !location.isEmpty() && hdfs.qualify(location).toString().equals(place);
+  private boolean isSameLocation(String location, String path) {
+    return !location.isEmpty() && hdfs.qualify(location).toString().equals(path);
   }
 
   /**

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Represents the target of INSERT OVERWRITE DIRECTORY as a table.
- * In locks and commit records the directory has a table name that is derived from its path. No
- * database can have such a name, so the directory is never mistaken for a table.
+ * Represents the target of INSERT OVERWRITE DIRECTORY as a table. In locks and commit records the
+ * directory has a table name that is derived from its path. No database can have such a name, so
+ * the directory is never mistaken for a table.
  */
 public final class DirectoryTarget {
   private static final String DATABASE = "/directory";

@@ -18,16 +18,17 @@ public final class HdfsRefusals {
   /**
    * Creates an empty list of refusals.
    *
-   * @param patienceMillis duration after which a refusal is considered permanent
+   * @param lastingAfterMillis duration after which a refusal is considered permanent
    * @param nanoTime a clock like {@link System#nanoTime}
    */
-  public HdfsRefusals(long patienceMillis, LongSupplier nanoTime) {
-    this.lastingAfterNanos = TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+  public HdfsRefusals(long lastingAfterMillis, LongSupplier nanoTime) {
+    this.lastingAfterNanos = TimeUnit.MILLISECONDS.toNanos(lastingAfterMillis);
     this.nanoTime = nanoTime;
   }
 
   /**
-   * Records that HDFS refuses a step of a write, or the removal of a dropped directory. Returns whether the refusals have continued long enough to be considered permanent.
+   * Records that HDFS refuses a step of a write, or the removal of a dropped directory. Returns
+   * whether the refusals have continued long enough to be considered permanent.
    *
    * @param write identifies the write or the directory
    */

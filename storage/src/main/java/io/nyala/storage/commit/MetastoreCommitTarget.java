@@ -43,12 +43,14 @@ public final class MetastoreCommitTarget implements CommitSteps.Target {
       return;
     }
     catalog.metastore().invalidate(table);
-    Optional<TableSnapshot> known = catalog.metastore().table(table);
-    if (known.isEmpty()) {
+    Optional<TableSnapshot> currentTable = catalog.metastore().table(table);
+    if (currentTable.isEmpty()) {
       return; // the table was dropped meanwhile, so there is nothing to update
     }
-    if (known.get().isPartitioned()) {
-      editor.as(hdfsUser).addPartitions(known.get(), toNewPartitions(partitions.stream()), true);
+    if (currentTable.get().isPartitioned()) {
+      editor
+          .as(hdfsUser)
+          .addPartitions(currentTable.get(), toNewPartitions(partitions.stream()), true);
     }
     statistics.updateRows(
         table,
@@ -73,12 +75,13 @@ public final class MetastoreCommitTarget implements CommitSteps.Target {
       return;
     }
     catalog.metastore().invalidate(table);
-    Optional<TableSnapshot> known = catalog.metastore().table(table);
-    if (known.isPresent()) {
+    Optional<TableSnapshot> currentTable = catalog.metastore().table(table);
+    if (currentTable.isPresent()) {
       editor
           .as(hdfsUser)
           .dropAddedPartitions(
-              known.get(), toNewPartitions(partitions.stream().filter(PartitionChange::added)));
+              currentTable.get(),
+              toNewPartitions(partitions.stream().filter(PartitionChange::added)));
       statistics.clearRowCounts(table, partitions.stream().map(PartitionChange::name).toList());
     }
   }

@@ -15,7 +15,10 @@ public interface StagedWrite {
   /** Returns the directory for {@code WriteSpec.stagingLocation} of a target. */
   String stagingLocation(int target);
 
-  /** Returns the write id and statement id for the row ids of a target; empty unless the target is a full ACID table. */
+  /**
+   * Returns the write id and statement id for the row ids of a target; empty unless the target is a
+   * full ACID table.
+   */
   default Optional<KeyedWrite> keys(int target) {
     return Optional.empty();
   }

@@ -51,15 +51,16 @@ public final class TableCreationRollback {
    * Removes the table. Never throws, so that the client gets the error for which the statement
    * failed.
    *
-   * @param placed whether the statement had a LOCATION clause: that directory stays in any case
+   * @param hasLocationClause whether the statement had a LOCATION clause: that directory stays in
+   *     any case
    * @return false if the table or some of its files may remain
    */
-  public boolean undo(TableName name, boolean placed) {
+  public boolean undo(TableName name, boolean hasLocationClause) {
     try {
       catalog.invalidate(name);
       Optional<TableSnapshot> table = catalog.metastore().table(name);
       if (table.isPresent()) {
-        undo(table.get(), placed);
+        undo(table.get(), hasLocationClause);
       }
       return true;
     } catch (NyalaException e) {
@@ -72,20 +73,20 @@ public final class TableCreationRollback {
     }
   }
 
-  private void undo(TableSnapshot table, boolean placed) {
+  private void undo(TableSnapshot table, boolean hasLocationClause) {
     if (table.transactions() != Transactions.NONE) {
-      undoTransactional(table, placed);
+      undoTransactional(table, hasLocationClause);
       return;
     }
     Path directory = new Path(table.location());
-    List<Path> own = new ArrayList<>();
-    boolean dropped = CatalogEditor.isDataDeletedOnDrop(table);
-    if (hasOnlyOwnFiles(directory, own) && dropped && !placed) {
+    List<Path> ownFiles = new ArrayList<>();
+    boolean dropDeletesData = CatalogEditor.isDataDeletedOnDrop(table);
+    if (hasOnlyOwnFiles(directory, ownFiles) && dropDeletesData && !hasLocationClause) {
       editor.dropTable(table.name(), true);
     } else {
       editor.dropKeepingFiles(table.name());
-      own.forEach(file -> remove(file, directory));
-      boolean unused = !placed && removeIfEmpty(directory);
+      ownFiles.forEach(file -> remove(file, directory));
+      boolean unused = !hasLocationClause && removeIfEmpty(directory);
       catalog.invalidate(table);
     }
   }
@@ -94,8 +95,8 @@ public final class TableCreationRollback {
    * Removes a transactional table with all files. Its directory was empty when it was created, and
    * the directories of its writes mean nothing without the table.
    */
-  private void undoTransactional(TableSnapshot table, boolean placed) {
-    if (!placed) {
+  private void undoTransactional(TableSnapshot table, boolean hasLocationClause) {
+    if (!hasLocationClause) {
       editor.dropTable(table.name(), true);
       return;
     }
@@ -114,11 +115,11 @@ public final class TableCreationRollback {
   /**
    * Lists the files of a table recursively and collects those that the query has written.
    *
-   * @param own receives the files that the query has written
+   * @param ownFiles receives the files that the query has written
    * @return whether there are no other files; false also if this cannot be determined
    */
-  private boolean hasOnlyOwnFiles(Path directory, List<Path> own) {
-    boolean alone = true;
+  private boolean hasOnlyOwnFiles(Path directory, List<Path> ownFiles) {
+    boolean onlyOwnFiles = true;
     hdfs.countNameNodeCalls(1);
     try {
       RemoteIterator<LocatedFileStatus> files =
@@ -126,12 +127,12 @@ public final class TableCreationRollback {
       while (files.hasNext()) {
         Path file = files.next().getPath();
         if (!queryId.isEmpty() && HdfsBatchSinkFactory.isWrittenBy(file.getName(), queryId)) {
-          own.add(file);
+          ownFiles.add(file);
         } else {
-          alone = false;
+          onlyOwnFiles = false;
         }
       }
-      return alone;
+      return onlyOwnFiles;
     } catch (IOException | NyalaException e) {
       LOG.warn(
           "Cannot list the files in {}; files of the failed query may remain there: {}",

@@ -194,7 +194,7 @@ public final class WriteTransaction implements StagedWrite {
       writer.steps().rollForward(record);
       updateColumns(planners, reports);
     } catch (NyalaException e) {
-      throw CommitSteps.isPermanentFailure(record, e) ? failedAfterDecision(record, e) : e;
+      throw CommitSteps.isPermanentFailure(record, e) ? undoAndCreateError(record, e) : e;
     } finally {
       writer.release(record);
     }
@@ -205,7 +205,7 @@ public final class WriteTransaction implements StagedWrite {
    * This happens only if somebody removes a permission or a new file between the checks and the
    * steps that need them.
    */
-  private NyalaException failedAfterDecision(CommitRecord record, NyalaException failure) {
+  private NyalaException undoAndCreateError(CommitRecord record, NyalaException failure) {
     return new NyalaException(
         failure.code(),
         (writer.undo(record)
@@ -227,11 +227,11 @@ public final class WriteTransaction implements StagedWrite {
   private void updateColumns(List<ChangePlanner> planners, List<SinkReport> reports) {
     for (int i = 0; i < planners.size(); i++) {
       TableSnapshot table = targets.get(i).table();
-      boolean once =
+      boolean isWrittenOnce =
           targets.stream().filter(t -> t.table().name().equals(table.name())).count() == 1;
       try {
         List<StatisticsDelta> changes =
-            once ? planners.get(i).columnChanges(reports.get(i)) : List.of();
+            isWrittenOnce ? planners.get(i).columnChanges(reports.get(i)) : List.of();
         if (!changes.isEmpty()) {
           writer.steps().updateColumns(table, changes);
         }
@@ -274,10 +274,10 @@ public final class WriteTransaction implements StagedWrite {
     if (!current.isPartitioned()) {
       return overwrite ? List.of("") : List.of();
     }
-    boolean names =
+    boolean isFullPartitionSpec =
         !staticPartition.isEmpty()
             && staticPartition.split("/", -1).length == current.partitionColumns().size();
-    return names && (overwrite || !existing.containsKey(staticPartition))
+    return isFullPartitionSpec && (overwrite || !existing.containsKey(staticPartition))
         ? List.of(staticPartition)
         : List.of();
   }

@@ -29,8 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins writes to tables and recovers the writes of coordinators that died. A write first stores an intent record in the commit directory. It is "decided" once its commit record is stored, and any coordinator can then complete it. One instance for each
- * coordinator; thread-safe; all methods block on metastore and NameNode.
+ * Begins writes to tables and recovers the writes of coordinators that died. A write first stores
+ * an intent record in the commit directory. It is "decided" once its commit record is stored, and
+ * any coordinator can then complete it. One instance for each coordinator; thread-safe; all methods
+ * block on metastore and NameNode.
  *
  * <p>Order of calls: {@link #begin}, then tasks write below {@link
  * WriteTransaction#stagingLocation}, then {@link WriteTransaction#commit} or {@link
@@ -184,32 +186,32 @@ public final class WriteTransactions {
    * know all rows that it replaces. Otherwise the rows of a write that is decided but waits for
    * recovery would appear later, beside the new rows.
    *
-   * @param held the locks that this write has on its tables
+   * @param heldLocks the locks that this write has on its tables
    * @param lock 0 if locks are turned off. Otherwise this write holds an exclusive lock, so any
    *     other unfinished writer of the same table has lost its lock and may be rolled back
    */
-  private void settleEarlierWrites(Map<TableName, TableLock> held, long lock) {
-    if (!held.containsValue(TableLock.EXCLUSIVE_WRITE)) {
+  private void settleEarlierWrites(Map<TableName, TableLock> heldLocks, long lock) {
+    if (!heldLocks.containsValue(TableLock.EXCLUSIVE_WRITE)) {
       return;
     }
     for (CommitLog.Entry entry : log.entries()) {
       Optional<TableName> overwritten =
           entry.record().tables().stream()
               .map(TableChange::table)
-              .filter(table -> held.get(table) == TableLock.EXCLUSIVE_WRITE)
+              .filter(table -> heldLocks.get(table) == TableLock.EXCLUSIVE_WRITE)
               .findFirst();
-      if (overwritten.isPresent() && !trySettle(entry, held.keySet(), lock)) {
+      if (overwritten.isPresent() && !trySettle(entry, heldLocks.keySet(), lock)) {
         throw CommitLog.writeInProgressError(overwritten.get());
       }
     }
   }
 
   /** Finishes or undoes a write. Returns false if neither is possible now. */
-  private boolean trySettle(CommitLog.Entry entry, Set<TableName> held, long lock) {
+  private boolean trySettle(CommitLog.Entry entry, Set<TableName> heldLocks, long lock) {
     CommitRecord record = entry.record();
     if (entry.state() == CommitState.COMMIT) {
       try {
-        settleDecidedWrite(record, held);
+        settleDecidedWrite(record, heldLocks);
       } catch (NyalaException e) {
         LOG.warn(
             "Cannot complete the write to {} by query {}, for which another write must wait: {}",
@@ -232,9 +234,9 @@ public final class WriteTransactions {
    * Finishes a decided write, or undoes it if it cannot be finished now. It may be undone because
    * its client was never told that it succeeded.
    */
-  private void settleDecidedWrite(CommitRecord record, Set<TableName> held) {
+  private void settleDecidedWrite(CommitRecord record, Set<TableName> heldLocks) {
     Map<TableName, TableLock> others = locksForFinish(record);
-    others.keySet().removeAll(held);
+    others.keySet().removeAll(heldLocks);
     whileLocked(
         record,
         others,
@@ -269,7 +271,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Undoes a write whose staging directory HDFS refused. No LOAD DATA files have been moved yet, so this method does not search for any; the user may lack the permission for that search.
+   * Undoes a write whose staging directory HDFS refused. No LOAD DATA files have been moved yet, so
+   * this method does not search for any; the user may lack the permission for that search.
    */
   private void undoRefusedBegin(CommitRecord intent) {
     if (log.beginRollback(intent)) {
@@ -292,8 +295,9 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns the staging directory of a target. With impersonation it is directly in the table's directory and not in a common parent directory, because a common directory would belong to one user
-   * and others could not create anything in it.
+   * Returns the staging directory of a target. With impersonation it is directly in the table's
+   * directory and not in a common parent directory, because a common directory would belong to one
+   * user and others could not create anything in it.
    */
   private Path stagingDirectory(Target target, String hdfsUser) {
     Path table = hdfs.qualify(target.table().location());
@@ -322,7 +326,8 @@ public final class WriteTransactions {
 
   /**
    * Checks that nobody has begun to roll the write back. A rollback that begins later renames the
-   * staging directory first, so that later calls of {@link #takeOver} fail and leave their files in place.
+   * staging directory first, so that later calls of {@link #takeOver} fail and leave their files in
+   * place.
    */
   void beginTaking(CommitRecord intent) {
     log.requireIntent(intent);
@@ -368,28 +373,29 @@ public final class WriteTransactions {
   }
 
   /**
-   * Removes new files from the directories where readers would see them, and moves files that were taken
-   * over back to their origin. The staging directory is renamed first, so that a coordinator that
-   * still moves files does not find them.
+   * Removes new files from the directories where readers would see them, and moves files that were
+   * taken over back to their origin. The staging directory is renamed first, so that a coordinator
+   * that still moves files does not find them.
    */
   private static void removeNewFiles(TableChange change, HdfsAccess files) {
     Path staging = new Path(change.stagingLocation());
-    Path closed = staging.suffix(".rollback");
-    if (files.statusOrNull(closed) == null) {
-      files.rename(staging, closed);
+    Path renamedStaging = staging.suffix(".rollback");
+    if (files.statusOrNull(renamedStaging) == null) {
+      files.rename(staging, renamedStaging);
     }
     for (Move move : change.moves()) {
       Path target = new Path(move.target());
       if (!move.origin().isEmpty()) {
-        Path home = new Path(move.origin());
-        returnTakenFiles(target, home, files);
-        returnTakenFiles(new Path(closed, new Path(move.source()).getName()), home, files);
+        Path originalPath = new Path(move.origin());
+        returnTakenFiles(target, originalPath, files);
+        returnTakenFiles(
+            new Path(renamedStaging, new Path(move.source()).getName()), originalPath, files);
       } else if (files.statusOrNull(target) != null) {
         files.delete(target);
       }
     }
-    if (files.statusOrNull(closed) != null) {
-      files.delete(closed);
+    if (files.statusOrNull(renamedStaging) != null) {
+      files.delete(renamedStaging);
     }
   }
 
@@ -399,18 +405,18 @@ public final class WriteTransactions {
    */
   private void returnTakenFiles(TableChange change, HdfsAccess files) {
     Path staging = new Path(change.stagingLocation());
-    Path closed = staging.suffix(".rollback");
-    if (change.moves().isEmpty() || !anyExists(List.of(staging, closed), files)) {
+    Path renamedStaging = staging.suffix(".rollback");
+    if (change.moves().isEmpty() || !anyExists(List.of(staging, renamedStaging), files)) {
       return; // no file was taken
     }
-    if (files.statusOrNull(closed) == null) {
-      files.rename(staging, closed);
+    if (files.statusOrNull(renamedStaging) == null) {
+      files.rename(staging, renamedStaging);
     }
     for (Move move : change.moves()) {
-      Path staged = new Path(closed, new Path(move.target()).getName());
+      Path staged = new Path(renamedStaging, new Path(move.target()).getName());
       returnTakenFiles(staged, new Path(move.source()), files);
     }
-    files.delete(closed);
+    files.delete(renamedStaging);
   }
 
   /**
@@ -429,21 +435,25 @@ public final class WriteTransactions {
     }
   }
 
-  private static void returnTakenFiles(Path staged, Path home, HdfsAccess files) {
+  private static void returnTakenFiles(Path staged, Path originalPath, HdfsAccess files) {
     if (files.statusOrNull(staged) == null
-        || (files.statusOrNull(home) == null && files.rename(staged, home))) {
+        || (files.statusOrNull(originalPath) == null && files.rename(staged, originalPath))) {
       return;
     }
-    Path beside = home.suffix(".returned-" + UUID.randomUUID());
-    if (!files.rename(staged, beside)) {
+    Path alternativePath = originalPath.suffix(".returned-" + UUID.randomUUID());
+    if (!files.rename(staged, alternativePath)) {
       throw new NyalaException(
-          ErrorCode.STORAGE_ERROR, "Cannot move file " + staged + " back to " + home);
+          ErrorCode.STORAGE_ERROR, "Cannot move file " + staged + " back to " + originalPath);
     }
-    LOG.warn("File {} was moved back as {}, because another file has its name now", home, beside);
+    LOG.warn(
+        "File {} was moved back as {}, because another file has its name now",
+        originalPath,
+        alternativePath);
   }
 
   /**
-   * Refuses transactional tables, which {@link AcidWriter} writes. Files that are placed beside Hive's base and delta directories would bring back deleted rows or be ignored.
+   * Refuses transactional tables, which {@link AcidWriter} writes. Files that are placed beside
+   * Hive's base and delta directories would bring back deleted rows or be ignored.
    */
   private static void requireNonTransactional(TableSnapshot table) {
     if (table.transactions() != Transactions.NONE) {
@@ -607,7 +617,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns the locks that are needed to finish a write, which are the locks that the write originally held: exclusive for a table whose files it replaces, shared for others.
+   * Returns the locks that are needed to finish a write, which are the locks that the write
+   * originally held: exclusive for a table whose files it replaces, shared for others.
    */
   private static Map<TableName, TableLock> locksForFinish(CommitRecord record) {
     Map<TableName, TableLock> tables = new LinkedHashMap<>();

@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param probeUser user with whose name the server checks at start whether it may impersonate
  *     users, if impersonation is on
- * @param refusalPatienceMillis time after which recovery undoes a write if HDFS keeps denying its user the permission to complete it
+ * @param refusalPatienceMillis time after which recovery undoes a write if HDFS keeps denying its
+ *     user the permission to complete it
  * @param temporaryDirectory directory of users' temporary tables if impersonation is on
  */
 public record ImpersonationConfig(

@@ -33,13 +33,13 @@ public final class DecimalHalves {
       top = top << 8 | bottom >>> 56;
       bottom = bottom << 8 | bytes[i] & 0xff;
     }
-    int missing = scale - value.scale();
-    while (missing > 0) {
-      int step = Math.min(missing, STEP_DIGITS);
+    int missingDigits = scale - value.scale();
+    while (missingDigits > 0) {
+      int step = Math.min(missingDigits, STEP_DIGITS);
       long factor = POWERS_OF_TEN[step];
       top = top * factor + unsignedMultiplyHigh(bottom, factor);
       bottom *= factor;
-      missing -= step;
+      missingDigits -= step;
     }
     high[row] = top;
     low[row] = bottom;

@@ -32,7 +32,10 @@ public final class FileBytes extends OutputStream {
     size = 0;
   }
 
-  /** Ensures capacity for more bytes and returns the array. The caller stores the bytes there and then calls {@link #advance}. */
+  /**
+   * Ensures capacity for more bytes and returns the array. The caller stores the bytes there and
+   * then calls {@link #advance}.
+   */
   public byte[] reserve(int more) {
     if (more > bytes.length - size) {
       if (more > MAX_BYTES - size) {

@@ -22,7 +22,9 @@ public record FileField(String name, int id, Shape shape, List<FileField> childr
   public enum Shape {
     /** Any primitive type except {@link #FLOAT}. */
     VALUE,
-    /** A 32-bit floating-point number, which the format's reader would not widen to DOUBLE exactly. */
+    /**
+     * A 32-bit floating-point number, which the format's reader would not widen to DOUBLE exactly.
+     */
     FLOAT,
     STRUCT,
     LIST,

@@ -7,7 +7,8 @@ import java.util.function.Function;
 
 /**
  * The properties that choose the compression of new Avro, sequence and RC files. Hive takes them
- * from the session. In Nyala they can also be table properties, and writers see only the table's properties.
+ * from the session. In Nyala they can also be table properties, and writers see only the table's
+ * properties.
  */
 public final class OutputCompression {
   public static final String AVRO_CODEC = "avro.output.codec";

@@ -22,19 +22,19 @@ public final class TextLengths {
    */
   public static int truncatedLength(
       byte[] data, int start, int length, int characters, boolean strip) {
-    int kept = length;
+    int keptBytes = length;
     if (length > characters) {
-      int seen = 0;
+      int characterCount = 0;
       for (int i = 0; i < length; i++) {
-        if ((data[start + i] & 0xc0) != 0x80 && ++seen > characters) {
-          kept = i;
+        if ((data[start + i] & 0xc0) != 0x80 && ++characterCount > characters) {
+          keptBytes = i;
           break;
         }
       }
     }
-    while (strip && kept > 0 && data[start + kept - 1] == ' ') {
-      kept--;
+    while (strip && keptBytes > 0 && data[start + keptBytes - 1] == ' ') {
+      keptBytes--;
     }
-    return kept;
+    return keptBytes;
   }
 }

@@ -47,24 +47,24 @@ public final class CachedFileSystem extends FilterFileSystem {
     if (!path.toString().equals(file.path())) {
       return super.open(path, bufferSize);
     }
-    VersionCheck first = versionCheck;
+    VersionCheck check = versionCheck;
     return new FSDataInputStream(
-        first == null
+        check == null
             ? new CachedInput(cache, file, openUnderlying(path, bufferSize), hitBytes)
             : new CachedInput(
                 cache,
                 file,
                 () -> {
-                  first.require();
+                  check.require();
                   return openUnderlying(path, bufferSize);
                 },
                 hitBytes));
   }
 
   private FSDataInputStream openUnderlying(Path path, int bufferSize) throws IOException {
-    long asked = System.nanoTime();
+    long openStartNanos = System.nanoTime();
     FSDataInputStream input = super.open(path, bufferSize);
-    cache.footerCache().recordOpen(file, asked);
+    cache.footerCache().recordOpen(file, openStartNanos);
     return input;
   }
 
@@ -83,31 +83,33 @@ public final class CachedFileSystem extends FilterFileSystem {
   }
 
   /**
-   * Returns a decoded column of the file, or null if it is not cached. The column's size is added to the cache-hit bytes.
+   * Returns a decoded column of the file, or null if it is not cached. The column's size is added
+   * to the cache-hit bytes.
    *
-   * @param at offset of the column's stripe or row group in the file
+   * @param stripeOffset offset of the column's stripe or row group in the file
    * @param column number of the column in the file
    */
-  public @Nullable PackedColumn column(long at, int column) {
-    PackedColumn kept = cache.columns().get(file, at, column);
-    hitBytes.addAndGet(kept == null ? 0 : kept.bytes());
-    return kept;
+  public @Nullable PackedColumn column(long stripeOffset, int column) {
+    PackedColumn cachedColumn = cache.columns().get(file, stripeOffset, column);
+    hitBytes.addAndGet(cachedColumn == null ? 0 : cachedColumn.bytes());
+    return cachedColumn;
   }
 
   /**
    * Returns a handle through which a column can be added to the cache after {@link #column} did not
    * find it.
    */
-  public ColumnPlace cacheSlot(long at, int column) {
+  public ColumnPlace cacheSlot(long stripeOffset, int column) {
     return new ColumnPlace() {
       @Override
       public boolean shouldCache(long estimate) {
-        return cache.isEnabled() && cache.columns().shouldCache(file, at, column, estimate);
+        return cache.isEnabled()
+            && cache.columns().shouldCache(file, stripeOffset, column, estimate);
       }
 
       @Override
       public void store(PackedColumn packed) {
-        cache.columns().put(file, at, column, packed);
+        cache.columns().put(file, stripeOffset, column, packed);
         cache.shrink();
       }
     };

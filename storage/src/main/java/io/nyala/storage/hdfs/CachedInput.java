@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one file, taking bytes from the cache if it has them. Missing bytes always come from the
- * same version of the file, even if the file is replaced meanwhile. Either the file is open
- * from the start, or its version is checked when it is opened for the first missing byte. Used by
- * one thread at a time.
+ * same version of the file, even if the file is replaced meanwhile. Either the file is open from
+ * the start, or its version is checked when it is opened for the first missing byte. Used by one
+ * thread at a time.
  */
 final class CachedInput extends InputStream implements Seekable, PositionedReadable {
   /** Largest number of pieces that are fetched from the file with one read. */
@@ -83,23 +83,23 @@ final class CachedInput extends InputStream implements Seekable, PositionedReada
     if (from >= file.length()) {
       return -1;
     }
-    int wanted = (int) Math.min(length, file.length() - from);
-    int done = 0;
-    while (done < wanted) {
-      long at = from + done;
+    int bytesToRead = (int) Math.min(length, file.length() - from);
+    int bytesRead = 0;
+    while (bytesRead < bytesToRead) {
+      long at = from + bytesRead;
       int piece = (int) (at / FileCache.PIECE_BYTES);
       byte[] content = cache.get(file, piece);
       boolean hit = content != null;
       if (content == null) {
-        content = fetch(piece, (int) ((from + wanted - 1) / FileCache.PIECE_BYTES));
+        content = fetch(piece, (int) ((from + bytesToRead - 1) / FileCache.PIECE_BYTES));
       }
       int start = (int) (at % FileCache.PIECE_BYTES);
-      int here = Math.min(content.length - start, wanted - done);
-      hitBytes.addAndGet(hit ? here : 0);
-      System.arraycopy(content, start, buffer, offset + done, here);
-      done += here;
+      int bytesFromPiece = Math.min(content.length - start, bytesToRead - bytesRead);
+      hitBytes.addAndGet(hit ? bytesFromPiece : 0);
+      System.arraycopy(content, start, buffer, offset + bytesRead, bytesFromPiece);
+      bytesRead += bytesFromPiece;
     }
-    return wanted;
+    return bytesToRead;
   }
 
   /**

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which decoded columns stay in memory. A column is cached when it is requested for the
- * second time. It evicts only columns that have not been requested since its own previous request. So a table that is read once does not change the cache, and a table that is larger than the cache
+ * second time. It evicts only columns that have not been requested since its own previous request.
+ * So a table that is read once does not change the cache, and a table that is larger than the cache
  * stays partly cached instead of evicting its own columns. Thread-safe.
  */
 public final class DecodedColumnCache {
@@ -65,13 +66,13 @@ public final class DecodedColumnCache {
   }
 
   /** Returns a column, or null if it is not cached. */
-  synchronized @Nullable PackedColumn get(FileVersion file, long at, int column) {
-    CachedColumn kept = columns.get(new CachedColumnKey(file, at, column));
-    if (kept == null) {
+  synchronized @Nullable PackedColumn get(FileVersion file, long stripeOffset, int column) {
+    CachedColumn entry = columns.get(new CachedColumnKey(file, stripeOffset, column));
+    if (entry == null) {
       return null;
     }
-    kept.lastRequest = ++requestCounter;
-    return kept.column;
+    entry.lastRequest = ++requestCounter;
+    return entry.column;
   }
 
   /**
@@ -80,38 +81,39 @@ public final class DecodedColumnCache {
    *
    * @param estimate expected size of the decoded column in bytes
    */
-  synchronized boolean shouldCache(FileVersion file, long at, int column, long estimate) {
-    Long before = lastRequest.put(new CachedColumnKey(file, at, column), ++requestCounter);
+  synchronized boolean shouldCache(FileVersion file, long stripeOffset, int column, long estimate) {
+    Long before =
+        lastRequest.put(new CachedColumnKey(file, stripeOffset, column), ++requestCounter);
     return before != null
         && estimate <= limitBytes / 4
         && reclaimableBytes(before, estimate) >= estimate;
   }
 
   /**
-   * Returns the number of bytes that are free or taken by columns that nobody has requested since the request with the number {@code since}. Stops counting at {@code enough}.
+   * Returns the number of bytes that are free or taken by columns that nobody has requested since
+   * the request with the number {@code since}. Stops counting at {@code enough}.
    */
   private long reclaimableBytes(long since, long enough) {
-    long room = limitBytes - bytes;
-    for (CachedColumn kept : columns.values()) {
-      if (room >= enough || kept.lastRequest > since) {
-        return room;
+    long availableBytes = limitBytes - bytes;
+    for (CachedColumn entry : columns.values()) {
+      if (availableBytes >= enough || entry.lastRequest > since) {
+        return availableBytes;
       }
-      room += kept.bytes();
+      availableBytes += entry.bytes();
     }
-    return room;
+    return availableBytes;
   }
 
   /**
-   * Caches a column that {@link #shouldCache} has accepted. Evicts the least recently used
-   * columns.
+   * Caches a column that {@link #shouldCache} has accepted. Evicts the least recently used columns.
    */
-  synchronized void put(FileVersion file, long at, int column, PackedColumn packed) {
-    CachedColumn kept = new CachedColumn(packed, ++requestCounter);
-    if (kept.bytes() > limitBytes) {
+  synchronized void put(FileVersion file, long stripeOffset, int column, PackedColumn packed) {
+    CachedColumn entry = new CachedColumn(packed, ++requestCounter);
+    if (entry.bytes() > limitBytes) {
       return;
     }
-    CachedColumn former = columns.put(new CachedColumnKey(file, at, column), kept);
-    bytes += kept.bytes() - (former == null ? 0 : former.bytes());
+    CachedColumn former = columns.put(new CachedColumnKey(file, stripeOffset, column), entry);
+    bytes += entry.bytes() - (former == null ? 0 : former.bytes());
     while (bytes > limitBytes && removeEldest()) {
       // remove columns until the new one fits
     }

@@ -58,18 +58,18 @@ public final class DirectoryExposure {
   }
 
   /**
-   * Returns one line for each directory that is accessible to principals other than the server's user and the trusted groups. Missing directories are
-   * ignored.
+   * Returns one line for each directory that is accessible to principals other than the server's
+   * user and the trusted groups. Missing directories are ignored.
    */
   public List<String> findExposed(Collection<String> locations) {
-    List<String> openings = new ArrayList<>();
+    List<String> findings = new ArrayList<>();
     for (String location : locations) {
       Path directory = new Path(location);
       try {
-        List<String> visitors =
+        List<String> principals =
             principalsOf(directory).stream().map(AclPrincipal::toString).toList();
-        if (!visitors.isEmpty()) {
-          openings.add(directory + ": " + String.join(", ", visitors));
+        if (!principals.isEmpty()) {
+          findings.add(directory + ": " + String.join(", ", principals));
         }
       } catch (FileNotFoundException e) {
         // the directory does not exist
@@ -77,55 +77,59 @@ public final class DirectoryExposure {
         throw HdfsAccess.failed("read the permissions of", directory, e);
       }
     }
-    return openings;
+    return findings;
   }
 
   private List<AclPrincipal> principalsOf(Path directory) throws IOException {
-    Path place = directory.getFileSystem(hdfs.configuration()).makeQualified(directory);
-    List<AclStatus> way = new ArrayList<>();
-    for (Path each = place; each != null; each = each.getParent()) {
-      AclStatus step = aclsByPath.get(each);
-      if (step == null) {
+    Path qualified = directory.getFileSystem(hdfs.configuration()).makeQualified(directory);
+    List<AclStatus> aclsFromRoot = new ArrayList<>();
+    for (Path each = qualified; each != null; each = each.getParent()) {
+      AclStatus acl = aclsByPath.get(each);
+      if (acl == null) {
         hdfs.countNameNodeCalls(1);
-        step = permissions(hdfs.fileSystem(each).getFileStatus(each));
-        aclsByPath.put(each, step);
+        acl = permissions(hdfs.fileSystem(each).getFileStatus(each));
+        aclsByPath.put(each, acl);
       }
-      way.add(0, step);
+      aclsFromRoot.add(0, acl);
     }
-    AclStatus last = way.get(way.size() - 1);
+    AclStatus last = aclsFromRoot.get(aclsFromRoot.size() - 1);
     Set<AclPrincipal> candidates = new LinkedHashSet<>(List.of(AclPrincipal.EVERYBODY));
     candidates.add(new AclPrincipal(AclEntryType.USER, last.getOwner()));
     candidates.add(new AclPrincipal(AclEntryType.GROUP, last.getGroup()));
     accessEntries(last)
         .filter(entry -> entry.getName() != null)
         .forEach(entry -> candidates.add(new AclPrincipal(entry.getType(), entry.getName())));
-    List<AclPrincipal> visitors = new ArrayList<>();
+    List<AclPrincipal> principals = new ArrayList<>();
     for (AclPrincipal candidate : candidates) {
       if (!isTrusted(candidate)
-          && way.stream().allMatch(step -> mayEnter(step, candidate))
-          && canReadContents(place, candidate)) {
-        visitors.add(candidate);
+          && aclsFromRoot.stream().allMatch(acl -> mayEnter(acl, candidate))
+          && canReadContents(qualified, candidate)) {
+        principals.add(candidate);
       }
     }
-    return visitors.contains(AclPrincipal.EVERYBODY) ? List.of(AclPrincipal.EVERYBODY) : visitors;
+    return principals.contains(AclPrincipal.EVERYBODY)
+        ? List.of(AclPrincipal.EVERYBODY)
+        : principals;
   }
 
-  private boolean isTrusted(AclPrincipal visitor) {
-    return switch (visitor.kind()) {
-      case USER -> visitor.name().equals(user);
-      case GROUP -> trustedGroups.contains(visitor.name());
+  private boolean isTrusted(AclPrincipal principal) {
+    return switch (principal.kind()) {
+      case USER -> principal.name().equals(user);
+      case GROUP -> trustedGroups.contains(principal.name());
       default -> false;
     };
   }
 
   /**
-   * Returns whether a principal with execute permission on a directory can reach its content. False if the directory contains only subdirectories that the principal may not enter, as in a protected warehouse.
+   * Returns whether a principal with execute permission on a directory can reach its content. False
+   * if the directory contains only subdirectories that the principal may not enter, as in a
+   * protected warehouse.
    */
-  private boolean canReadContents(Path directory, AclPrincipal visitor) throws IOException {
+  private boolean canReadContents(Path directory, AclPrincipal principal) throws IOException {
     hdfs.countNameNodeCalls(1);
     FileStatus[] children = hdfs.fileSystem(directory).listStatus(directory);
     for (FileStatus child : children) {
-      if (!child.isDirectory() || mayEnter(permissions(child), visitor)) {
+      if (!child.isDirectory() || mayEnter(permissions(child), principal)) {
         return true;
       }
     }
@@ -166,26 +170,27 @@ public final class DirectoryExposure {
   }
 
   /**
-   * Returns whether a principal has execute permission on a directory, through the mode bits or an ACL entry.
+   * Returns whether a principal has execute permission on a directory, through the mode bits or an
+   * ACL entry.
    */
-  private static boolean mayEnter(AclStatus directory, AclPrincipal visitor) {
-    boolean own =
-        switch (visitor.kind()) {
+  private static boolean mayEnter(AclStatus directory, AclPrincipal principal) {
+    boolean isGrantedAsOwnerOrGroup =
+        switch (principal.kind()) {
           case USER ->
-              visitor.name().equals(directory.getOwner())
+              principal.name().equals(directory.getOwner())
                   && directory.getPermission().getUserAction().implies(FsAction.EXECUTE);
           case GROUP ->
-              visitor.name().equals(directory.getGroup())
+              principal.name().equals(directory.getGroup())
                   && groupAction(directory).implies(FsAction.EXECUTE);
           default -> false;
         };
-    return own
+    return isGrantedAsOwnerOrGroup
         || directory.getPermission().getOtherAction().implies(FsAction.EXECUTE)
         || accessEntries(directory)
             .anyMatch(
                 entry ->
-                    entry.getType() == visitor.kind()
-                        && visitor.name().equals(entry.getName())
+                    entry.getType() == principal.kind()
+                        && principal.name().equals(entry.getName())
                         && directory.getEffectivePermission(entry).implies(FsAction.EXECUTE));
   }
 }

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Caches parts of HDFS files in the heap, for the next query that reads them. A cache hit saves the
  * connection, the decryption and the checksums.
  *
- * <p>A file is identified by path, inode, length and modification time, so a changed file is treated as a different file. The least recently used pieces are removed first. Columns that are read
- * repeatedly are cached in decoded form and may take up to three quarters of the space.
+ * <p>A file is identified by path, inode, length and modification time, so a changed file is
+ * treated as a different file. The least recently used pieces are removed first. Columns that are
+ * read repeatedly are cached in decoded form and may take up to three quarters of the space.
  *
  * <p>Permissions are checked earlier: only readers with the right to scan the table use the cache,
- * and HDFS is asked to open the file again when the last open is older than the configured limit. Bytes that were read as one user are cached for this user only. Thread-safe.
+ * and HDFS is asked to open the file again when the last open is older than the configured limit.
+ * Bytes that were read as one user are cached for this user only. Thread-safe.
  */
 public final class FileCache {
   /**
@@ -45,7 +47,10 @@ public final class FileCache {
       long modificationTime,
       String user,
       boolean alwaysGregorian) {
-    /** Creates the version of a file whose dates are decoded with the calendar that the file records. */
+    /**
+     * Creates the version of a file whose dates are decoded with the calendar that the file
+     * records.
+     */
     public FileVersion(String path, long fileId, long length, long modificationTime, String user) {
       this(path, fileId, length, modificationTime, user, false);
     }
@@ -73,11 +78,11 @@ public final class FileCache {
    *
    * @param capacityBytes largest heap size in bytes; less than the size of a piece turns the cache
    *     off
-   * @param trust how long a file that HDFS has opened is read from the cache without asking HDFS
-   *     again
+   * @param trustPeriod how long a file that HDFS has opened is read from the cache without asking
+   *     HDFS again
    */
-  public FileCache(long capacityBytes, Duration trust) {
-    this(capacityBytes, trust, bytes -> true, bytes -> true);
+  public FileCache(long capacityBytes, Duration trustPeriod) {
+    this(capacityBytes, trustPeriod, bytes -> true, bytes -> true);
   }
 
   /**
@@ -90,12 +95,12 @@ public final class FileCache {
    */
   public FileCache(
       long capacityBytes,
-      Duration trust,
+      Duration trustPeriod,
       LongPredicate memoryAccount,
       LongPredicate footerAccount) {
     this.capacityBytes = capacityBytes;
     this.memoryAccount = memoryAccount;
-    this.footerCache = new FileFooterCache(trust, capacityBytes / 16, footerAccount);
+    this.footerCache = new FileFooterCache(trustPeriod, capacityBytes / 16, footerAccount);
     this.columns = new DecodedColumnCache(capacityBytes / 4 * 3);
   }
 
@@ -116,7 +121,9 @@ public final class FileCache {
   /**
    * Returns a file system that reads one file through the cache, which must be on.
    *
-   * @param check runs before the file is opened, and throws unless HDFS still has this version of the file. With a check, the file is opened only if bytes are missing in the cache. Null to open the file at once
+   * @param check runs before the file is opened, and throws unless HDFS still has this version of
+   *     the file. With a check, the file is opened only if bytes are missing in the cache. Null to
+   *     open the file at once
    * @param hitBytes counts the bytes that are read from the cache
    */
   public FileSystem wrap(

@@ -9,7 +9,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the parsed footer of each file version, and the time at which this process last opened it in HDFS. The number of entries is limited; the least recently used ones are removed first.
+ * Caches the parsed footer of each file version, and the time at which this process last opened it
+ * in HDFS. The number of entries is limited; the least recently used ones are removed first.
  * Thread-safe.
  */
 public final class FileFooterCache {
@@ -32,15 +33,15 @@ public final class FileFooterCache {
   /**
    * Creates an empty cache.
    *
-   * @param trust how long a file that HDFS has opened is read from the cache without asking HDFS
-   *     again
+   * @param trustPeriod how long a file that HDFS has opened is read from the cache without asking
+   *     HDFS again
    * @param limitBytes largest heap size of all footers in bytes
    * @param memoryAccount receives the size of all footers; returns false if there is not enough
    *     memory for them
    */
-  FileFooterCache(Duration trust, long limitBytes, LongPredicate memoryAccount) {
+  FileFooterCache(Duration trustPeriod, long limitBytes, LongPredicate memoryAccount) {
     this.memoryAccount = memoryAccount;
-    this.trustedNanos = trust.toNanos();
+    this.trustedNanos = trustPeriod.toNanos();
     this.limitBytes = limitBytes;
   }
 
@@ -49,8 +50,8 @@ public final class FileFooterCache {
    * again.
    */
   public synchronized boolean isTrusted(FileVersion file) {
-    FileEntry known = files.get(file);
-    return known != null && System.nanoTime() - known.openedNanos < trustedNanos;
+    FileEntry entry = files.get(file);
+    return entry != null && System.nanoTime() - entry.openedNanos < trustedNanos;
   }
 
   /**
@@ -64,8 +65,8 @@ public final class FileFooterCache {
   }
 
   synchronized @Nullable Object footer(FileVersion file) {
-    FileEntry known = files.get(file);
-    return known == null ? null : known.footer;
+    FileEntry entry = files.get(file);
+    return entry == null ? null : entry.footer;
   }
 
   /**
@@ -74,11 +75,11 @@ public final class FileFooterCache {
    * @param size heap that the footer takes
    */
   synchronized void cacheFooter(FileVersion file, Object footer, long size) {
-    FileEntry known = files.get(file);
-    if (known != null && size <= limitBytes / 8) {
-      bytes += size - known.footerBytes;
-      known.footer = footer;
-      known.footerBytes = size;
+    FileEntry entry = files.get(file);
+    if (entry != null && size <= limitBytes / 8) {
+      bytes += size - entry.footerBytes;
+      entry.footer = footer;
+      entry.footerBytes = size;
       evictUntilWithinLimits();
     }
   }

@@ -105,19 +105,19 @@ public final class HdfsAccess {
    * Returns the user as whom tables are read and written for a requesting user, in the form that
    * {@link #as} takes: the same user, or empty for the service's own user if impersonation is off.
    */
-  public String effectiveUser(String asking) {
-    return userFileSystems == null ? "" : asking;
+  public String effectiveUser(String requestingUser) {
+    return userFileSystems == null ? "" : requestingUser;
   }
 
   /**
    * Returns access to the same file systems as another user. Operations that HDFS does not permit
    * to this user fail with ACCESS_DENIED.
    *
-   * @param reader empty for the process's own user
+   * @param otherUser empty for the process's own user
    * @throws NyalaException INVALID_CONFIGURATION if impersonation is off in this process
    */
-  public HdfsAccess as(String reader) {
-    if (reader.equals(user)) {
+  public HdfsAccess as(String otherUser) {
+    if (otherUser.equals(user)) {
       return this;
     }
     if (userFileSystems == null) {
@@ -127,20 +127,20 @@ public final class HdfsAccess {
               + IMPERSONATION
               + " to the same value in hive-site.xml of all coordinators and executors.");
     }
-    return new HdfsAccess(this, userFileSystems, reader);
+    return new HdfsAccess(this, userFileSystems, otherUser);
   }
 
   /**
    * If impersonation is on, checks with the NameNode that this process may impersonate users.
    *
    * @param probe a user whom this process should be allowed to impersonate
-   * @param patience how long to wait for an HDFS that does not answer yet
+   * @param timeout how long to wait for an HDFS that does not answer yet
    * @throws NyalaException INVALID_CONFIGURATION with the missing keys; STORAGE_ERROR if HDFS does
    *     not answer
    */
-  public void requireImpersonation(String probe, Duration patience) {
+  public void requireImpersonation(String probe, Duration timeout) {
     if (userFileSystems != null) {
-      userFileSystems.requireAllowed(probe, patience);
+      userFileSystems.requireAllowed(probe, timeout);
     }
   }
 
@@ -274,12 +274,12 @@ public final class HdfsAccess {
    * Searches everything below a directory, including hidden files. A directory is visited before
    * its content.
    *
-   * @param location the directory; the paths passed to {@code wanted} begin with this string
-   * @return the first path that {@code wanted} accepts; empty if there is none or the directory
+   * @param location the directory; the paths passed to {@code matcher} begin with this string
+   * @return the first path that {@code matcher} accepts; empty if there is none or the directory
    *     does not exist
    * @throws NyalaException STORAGE_ERROR, also if there are too many files
    */
-  public Optional<String> findBelow(String location, Predicate<String> wanted) {
+  public Optional<String> findBelow(String location, Predicate<String> matcher) {
     FileStatus top = statusOrNull(new Path(location));
     Deque<Path> directories = new ArrayDeque<>();
     if (top != null && top.isDirectory()) {
@@ -294,7 +294,7 @@ public final class HdfsAccess {
         while (entries.hasNext()) {
           FileStatus entry = entries.next();
           Path path = new Path(directory, entry.getPath().getName());
-          if (wanted.test(path.toString())) {
+          if (matcher.test(path.toString())) {
             return Optional.of(path.toString());
           }
           if (entry.isDirectory()) {
@@ -359,7 +359,8 @@ public final class HdfsAccess {
    * new directory of the same name does not contain the old files.
    *
    * @return the hidden directory that remains, to be {@linkplain #remove removed} later
-   * @throws NyalaException ACCESS_DENIED or STORAGE_ERROR if the directory could not even be renamed
+   * @throws NyalaException ACCESS_DENIED or STORAGE_ERROR if the directory could not even be
+   *     renamed
    */
   public Optional<HiddenDirectory> discard(Path directory, boolean purge) {
     if (statusOrNull(directory) == null) {
@@ -368,14 +369,14 @@ public final class HdfsAccess {
     // the directory's own name is not part of the hidden name, which could otherwise be longer than
     // HDFS allows
     Path hidden = new Path(directory.getParent(), ".nyala-dropped-" + UUID.randomUUID());
-    HiddenDirectory left = new HiddenDirectory(user, hidden, purge);
+    HiddenDirectory leftover = new HiddenDirectory(user, hidden, purge);
     try {
       if (moveToTrash(directory, purge)) {
         return Optional.empty();
       }
     } catch (NyalaException e) { // the move may have succeeded although it reported an error
       LOG.warn("Cannot move {} to the trash: {}", directory, e.getMessage());
-      return rename(directory, hidden) ? Optional.of(left) : Optional.empty();
+      return rename(directory, hidden) ? Optional.of(leftover) : Optional.empty();
     }
     if (!rename(directory, hidden)) {
       throw new NyalaException(ErrorCode.STORAGE_ERROR, "Cannot remove " + directory);
@@ -385,14 +386,14 @@ public final class HdfsAccess {
       return Optional.empty();
     } catch (NyalaException e) {
       LOG.warn("Cannot delete {} yet: {}", hidden, e.getMessage());
-      return Optional.of(left);
+      return Optional.of(leftover);
     }
   }
 
   /** Removes a directory that {@link #discard} has left, if it still exists. */
-  public void remove(HiddenDirectory left) {
-    if (statusOrNull(left.path()) != null && !moveToTrash(left.path(), left.purge())) {
-      delete(left.path());
+  public void remove(HiddenDirectory leftover) {
+    if (statusOrNull(leftover.path()) != null && !moveToTrash(leftover.path(), leftover.purge())) {
+      delete(leftover.path());
     }
   }
 
@@ -401,8 +402,8 @@ public final class HdfsAccess {
     nameNodeCalls.increment();
     try {
       return !purge
-          && fileSystem(directory) instanceof UserFileSystem own
-          && own.moveToTrash(directory);
+          && fileSystem(directory) instanceof UserFileSystem userFileSystem
+          && userFileSystem.moveToTrash(directory);
     } catch (IOException e) {
       throw failed("move to the trash", directory, e);
     }

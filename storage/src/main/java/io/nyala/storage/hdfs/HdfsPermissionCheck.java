@@ -11,8 +11,10 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsAction;
 
 /**
- * Checks in advance whether HDFS will permit the later steps of a statement to a user, because the statement can no longer fail cleanly when these steps run. HDFS checks the permissions again when the steps are
- * done, so a positive answer here grants nothing. Thread-safe; blocks on the NameNode.
+ * Checks in advance whether HDFS will permit the later steps of a statement to a user, because the
+ * statement can no longer fail cleanly when these steps run. HDFS checks the permissions again when
+ * the steps are done, so a positive answer here grants nothing. Thread-safe; blocks on the
+ * NameNode.
  */
 public final class HdfsPermissionCheck {
   private final HdfsAccess hdfs;
@@ -32,11 +34,11 @@ public final class HdfsPermissionCheck {
    * @throws NyalaException ACCESS_DENIED; the message does not reveal the path
    */
   public void requireEntries(Path directory) {
-    Path present = directory;
-    while (present.getParent() != null && hdfs.statusOrNull(present) == null) {
-      present = present.getParent();
+    Path existingAncestor = directory;
+    while (existingAncestor.getParent() != null && hdfs.statusOrNull(existingAncestor) == null) {
+      existingAncestor = existingAncestor.getParent();
     }
-    requireWritable(present);
+    requireWritable(existingAncestor);
   }
 
   /**

@@ -11,8 +11,8 @@ import java.util.concurrent.Executors;
 
 /**
  * Bounded thread pools for blocking I/O. The number of threads that wait for one DataNode is
- * limited too, so that a slow DataNode cannot occupy all threads. Tasks for one host start in the order
- * in which they were submitted. Thread-safe.
+ * limited too, so that a slow DataNode cannot occupy all threads. Tasks for one host start in the
+ * order in which they were submitted. Thread-safe.
  */
 public final class IoPools implements AutoCloseable {
   private final int maxThreadsPerHost;

@@ -11,9 +11,9 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Converts the locations in statements into a normal form, which policies and the catalog use.
- * The normal form has the scheme and the name of the file system, no {@code .} or {@code ..}, and
- * no doubled or trailing slashes. Calls no file system. Immutable.
+ * Converts the locations in statements into a normal form, which policies and the catalog use. The
+ * normal form has the scheme and the name of the file system, no {@code .} or {@code ..}, and no
+ * doubled or trailing slashes. Calls no file system. Immutable.
  */
 public final class Locations {
   /**
@@ -77,9 +77,9 @@ public final class Locations {
     }
     URI uri = path.toUri();
     String scheme = uri.getScheme();
-    String home = String.valueOf(defaultFileSystem.getScheme());
+    String defaultScheme = String.valueOf(defaultFileSystem.getScheme());
     if (scheme != null
-        && !scheme.equalsIgnoreCase(home)
+        && !scheme.equalsIgnoreCase(defaultScheme)
         && !SHARED_SCHEMES.contains(scheme.toLowerCase(Locale.ROOT))) {
       throw invalidLocation(location, "tables must be in the file system " + defaultFileSystem);
     }
@@ -96,19 +96,21 @@ public final class Locations {
             location, "use the files' original path, or copy them out of " + element);
       }
     }
-    String place = withTrailingSlash(uri.getPath());
+    String directory = withTrailingSlash(uri.getPath());
     if (reservedPaths.stream()
         .map(Locations::withTrailingSlash)
-        .anyMatch(own -> own.startsWith(place) || place.startsWith(own))) {
+        .anyMatch(
+            reservedPath ->
+                reservedPath.startsWith(directory) || directory.startsWith(reservedPath))) {
       throw invalidLocation(location, "the server keeps its own files there");
     }
-    String lower = scheme == null ? home : scheme.toLowerCase(Locale.ROOT);
-    boolean here = lower.equalsIgnoreCase(home);
+    String lowerCaseScheme = scheme == null ? defaultScheme : scheme.toLowerCase(Locale.ROOT);
+    boolean isDefaultScheme = lowerCaseScheme.equalsIgnoreCase(defaultScheme);
     String authority = uri.getAuthority();
     if (authority != null && scheme == null) {
       throw invalidLocation(location, "it names an authority but no scheme");
     }
-    if (authority == null && !here) {
+    if (authority == null && !isDefaultScheme) {
       throw invalidLocation(location, "it names a scheme but no authority");
     }
     if (authority != null && authority.contains("@")) {
@@ -118,8 +120,8 @@ public final class Locations {
     String host = authority == null ? defaultFileSystem.getAuthority() : authority;
     String name = host == null ? null : host.toLowerCase(Locale.ROOT);
     return new Path(
-            lower,
-            name != null && lower.equals("hdfs") ? nameNodes.fileSystemName(name) : name,
+            lowerCaseScheme,
+            name != null && lowerCaseScheme.equals("hdfs") ? nameNodes.fileSystemName(name) : name,
             uri.getPath())
         .toString();
   }

@@ -12,10 +12,10 @@ import org.apache.hadoop.fs.FileSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the NameNode addresses in the site files to the names of their file systems. A file system can also be reached by the address of each
- * of its NameNodes, for example {@code hdfs://nn1.example.com:8020} instead of {@code
- * hdfs://cluster}. Policies refer only to the name of the file system, so addresses must be translated.
- * Immutable.
+ * Maps the NameNode addresses in the site files to the names of their file systems. A file system
+ * can also be reached by the address of each of its NameNodes, for example {@code
+ * hdfs://nn1.example.com:8020} instead of {@code hdfs://cluster}. Policies refer only to the name
+ * of the file system, so addresses must be translated. Immutable.
  */
 final class NameNodes {
   static final NameNodes NONE = new NameNodes(Map.of());
@@ -42,9 +42,12 @@ final class NameNodes {
         }
       }
     }
-    String own = FileSystem.getDefaultUri(site).getAuthority();
-    if (!services.contains(own)) {
-      add(own, own, fileSystems); // a cluster with a single NameNode, which is named by its address
+    String defaultAuthority = FileSystem.getDefaultUri(site).getAuthority();
+    if (!services.contains(defaultAuthority)) {
+      add(
+          defaultAuthority,
+          defaultAuthority,
+          fileSystems); // a cluster with a single NameNode, which is named by its address
     }
     return new NameNodes(fileSystems);
   }
@@ -57,7 +60,9 @@ final class NameNodes {
   }
 
   /**
-   * Returns the name of the file system to which an authority refers, or the authority itself if it is not the address of a NameNode. The host is looked up in DNS only if the port is that of a NameNode.
+   * Returns the name of the file system to which an authority refers, or the authority itself if it
+   * is not the address of a NameNode. The host is looked up in DNS only if the port is that of a
+   * NameNode.
    *
    * @param authority authority of a URI, in lower case
    */
@@ -66,7 +71,7 @@ final class NameNodes {
       return authority;
     }
     return fileSystems.entrySet().stream()
-        .filter(known -> isSameAddress(known.getKey(), authority))
+        .filter(entry -> isSameAddress(entry.getKey(), authority))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(authority);

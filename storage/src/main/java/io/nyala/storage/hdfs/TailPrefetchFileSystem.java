@@ -74,19 +74,19 @@ public final class TailPrefetchFileSystem extends FilterFileSystem {
     @Override
     public int read(long from, byte[] buffer, int offset, int count) throws IOException {
       int size = (int) Math.min(length - tailStart, SMALL_FILE_BYTES);
-      boolean inside = from >= tailStart && from < length && count > 0;
-      if (!inside || (tail == null && !memory.tryReserve(size))) {
+      boolean isInTail = from >= tailStart && from < length && count > 0;
+      if (!isInTail || (tail == null && !memory.tryReserve(size))) {
         return input.read(from, buffer, offset, count);
       }
-      byte[] kept = tail;
-      if (kept == null) {
-        kept = new byte[size];
-        input.readFully(tailStart, kept);
-        tail = kept;
+      byte[] tailBytes = tail;
+      if (tailBytes == null) {
+        tailBytes = new byte[size];
+        input.readFully(tailStart, tailBytes);
+        tail = tailBytes;
       }
-      int here = (int) Math.min(count, length - from);
-      System.arraycopy(kept, (int) (from - tailStart), buffer, offset, here);
-      return here;
+      int bytesToCopy = (int) Math.min(count, length - from);
+      System.arraycopy(tailBytes, (int) (from - tailStart), buffer, offset, bytesToCopy);
+      return bytesToCopy;
     }
 
     @Override

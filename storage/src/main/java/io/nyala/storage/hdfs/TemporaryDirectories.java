@@ -79,10 +79,10 @@ public final class TemporaryDirectories {
     }
     requireStickyBit();
     // a random name, as every user can list the shared directory
-    String unguessed = PREFIX + UUID.randomUUID();
+    String randomName = PREFIX + UUID.randomUUID();
     createPrivateDirectory(
-        new Path(coordinatorDirectory, unguessed + OWNER_SEPARATOR + user), hdfs);
-    Path created = userDirectory(unguessed);
+        new Path(coordinatorDirectory, randomName + OWNER_SEPARATOR + user), hdfs);
+    Path created = userDirectory(randomName);
     createPrivateDirectory(created, hdfs.as(user));
     return created.toString();
   }
@@ -145,13 +145,13 @@ public final class TemporaryDirectories {
    * @param needed locations of this coordinator's temporary tables
    */
   public void sweep(Collection<String> needed) {
-    boolean clean = removeAll(coordinatorDirectory, needed);
-    boolean alone = true;
+    boolean isCleanedUp = removeAll(coordinatorDirectory, needed);
+    boolean isOnlyCoordinator = true;
     FileStatus[] all = list(root);
     for (FileStatus coordinator : all) {
-      alone &= coordinator.getPath().getName().equals(coordinatorDirectory.getName());
+      isOnlyCoordinator &= coordinator.getPath().getName().equals(coordinatorDirectory.getName());
     }
-    if (alone && clean && needed.isEmpty()) {
+    if (isOnlyCoordinator && isCleanedUp && needed.isEmpty()) {
       hdfs.delete(coordinatorDirectory);
       return;
     }
@@ -159,8 +159,8 @@ public final class TemporaryDirectories {
     // heartbeat files of other coordinators
     long now = writeHeartbeat();
     for (FileStatus other : all) {
-      FileStatus sign = hdfs.statusOrNull(new Path(other.getPath(), HEARTBEAT_FILE));
-      long last = sign == null ? other.getModificationTime() : sign.getModificationTime();
+      FileStatus heartbeat = hdfs.statusOrNull(new Path(other.getPath(), HEARTBEAT_FILE));
+      long last = heartbeat == null ? other.getModificationTime() : heartbeat.getModificationTime();
       if (now - last > HEARTBEAT_TIMEOUT_MILLIS && removeAll(other.getPath(), List.of())) {
         LOG.info("Removing {}, whose coordinator has ended", other.getPath());
         hdfs.delete(other.getPath());
@@ -179,16 +179,16 @@ public final class TemporaryDirectories {
       Path path = entry.getPath();
       String name = path.getName();
       int end = name.lastIndexOf(OWNER_SEPARATOR);
-      Path place = end < 0 ? path : userDirectory(name.substring(0, end));
-      if (name.equals(HEARTBEAT_FILE) || needed.contains(place.toString())) {
+      Path tableDirectory = end < 0 ? path : userDirectory(name.substring(0, end));
+      if (name.equals(HEARTBEAT_FILE) || needed.contains(tableDirectory.toString())) {
         continue;
       }
-      LOG.info("Removing {}, which no temporary table uses", place);
+      LOG.info("Removing {}, which no temporary table uses", tableDirectory);
       try {
-        hdfs.as(end < 0 ? "" : name.substring(end + 1)).delete(place);
+        hdfs.as(end < 0 ? "" : name.substring(end + 1)).delete(tableDirectory);
         hdfs.delete(path);
       } catch (NyalaException e) {
-        LOG.warn("Cannot delete {} yet: {}", place, e.getMessage());
+        LOG.warn("Cannot delete {} yet: {}", tableDirectory, e.getMessage());
         removed = false;
       }
     }
@@ -207,15 +207,15 @@ public final class TemporaryDirectories {
   }
 
   private long writeHeartbeat() {
-    Path sign = new Path(coordinatorDirectory, HEARTBEAT_FILE);
+    Path heartbeat = new Path(coordinatorDirectory, HEARTBEAT_FILE);
     createCoordinatorDirectory();
     hdfs.countNameNodeCalls(3);
-    try (FSDataOutputStream written = hdfs.fileSystem(sign).create(sign, true)) {
+    try (FSDataOutputStream written = hdfs.fileSystem(heartbeat).create(heartbeat, true)) {
       written.flush();
     } catch (IOException e) {
-      throw HdfsAccess.failed("write", sign, e);
+      throw HdfsAccess.failed("write", heartbeat, e);
     }
-    FileStatus status = hdfs.statusOrNull(sign);
+    FileStatus status = hdfs.statusOrNull(heartbeat);
     return status == null ? 0 : status.getModificationTime();
   }
 }

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * HDFS as one impersonated user. If HDFS refuses an operation, the method throws ACCESS_DENIED
- * without naming the path: the statement may read tables indirectly, through views or policies, and the user may not be permitted to know their paths. HDFS's own message is written to the log.
+ * without naming the path: the statement may read tables indirectly, through views or policies, and
+ * the user may not be permitted to know their paths. HDFS's own message is written to the log.
  */
 final class UserFileSystem extends FilterFileSystem {
   private static final Logger LOG = LoggerFactory.getLogger(UserFileSystem.class);
@@ -38,16 +39,16 @@ final class UserFileSystem extends FilterFileSystem {
   /**
    * Creates the view of one user.
    *
-   * @param seen the file system, opened as this user
+   * @param fileSystem the file system, opened as this user
    */
-  UserFileSystem(FileSystem seen, UserGroupInformation user) {
-    super(seen);
+  UserFileSystem(FileSystem fileSystem, UserGroupInformation user) {
+    super(fileSystem);
     this.user = user;
   }
 
   /** Returns whether an exception means that this process may not impersonate the user at all. */
-  static boolean isImpersonationRefused(Throwable answer) {
-    for (Throwable cause = answer; cause != null; cause = cause.getCause()) {
+  static boolean isImpersonationRefused(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof AuthorizationException
           || (cause instanceof RemoteException remote
               && AuthorizationException.class.getName().equals(remote.getClassName()))) {
@@ -61,26 +62,26 @@ final class UserFileSystem extends FilterFileSystem {
    * Runs a read operation as the user. The thread must have the user's identity too, as the key
    * server for encrypted files checks it.
    */
-  private <T> T runAsUser(PrivilegedExceptionAction<T> question) throws IOException {
-    return runAsUser(FsAction.READ, question);
+  private <T> T runAsUser(PrivilegedExceptionAction<T> action) throws IOException {
+    return runAsUser(FsAction.READ, action);
   }
 
-  private <T> T runAsUser(FsAction right, PrivilegedExceptionAction<T> question)
+  private <T> T runAsUser(FsAction permission, PrivilegedExceptionAction<T> action)
       throws IOException {
     try {
-      return user.doAs(question);
+      return user.doAs(action);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     } catch (IOException e) {
-      boolean unknown = isImpersonationRefused(e);
-      if (unknown || e instanceof AccessControlException) {
+      boolean cannotImpersonate = isImpersonationRefused(e);
+      if (cannotImpersonate || e instanceof AccessControlException) {
         LOG.info(
             "HDFS has refused an operation of user {}: {}",
             user.getShortUserName(),
             HdfsAccess.firstLine(e));
-        NyalaException refusal = accessDenied(unknown, right);
-        if (unknown) {
+        NyalaException refusal = accessDenied(cannotImpersonate, permission);
+        if (cannotImpersonate) {
           var unused = refusal.initCause(e); // isImpersonationRefused looks for this cause
         }
         throw refusal;
@@ -92,16 +93,16 @@ final class UserFileSystem extends FilterFileSystem {
   /**
    * Returns the error for a refused operation.
    *
-   * @param unknown whether this process may not impersonate the user at all
-   * @param right the missing permission, to read or to write
+   * @param cannotImpersonate whether this process may not impersonate the user at all
+   * @param permission the missing permission, to read or to write
    */
-  private NyalaException accessDenied(boolean unknown, FsAction right) {
-    boolean writes = right.implies(FsAction.WRITE);
+  private NyalaException accessDenied(boolean cannotImpersonate, FsAction permission) {
+    boolean writes = permission.implies(FsAction.WRITE);
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,
         HiveErrors.denial(
             user.getShortUserName(),
-            (unknown
+            (cannotImpersonate
                     ? "cannot be impersonated by this server in HDFS; an administrator can allow it"
                         + " with hadoop.proxyuser on the NameNodes"
                     : "does not have ["
@@ -235,8 +236,8 @@ final class UserFileSystem extends FilterFileSystem {
         });
   }
 
-  private static boolean isRefusal(Throwable answer) {
-    for (Throwable cause = answer; cause != null; cause = cause.getCause()) {
+  private static boolean isRefusal(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof AccessControlException) {
         return true;
       }

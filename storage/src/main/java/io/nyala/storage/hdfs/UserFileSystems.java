@@ -98,8 +98,8 @@ final class UserFileSystems {
    *     does
    */
   FileSystem of(String user, Path path) throws IOException {
-    URI place = path.toUri();
-    String scheme = requireNonNullElse(place.getScheme(), defaultFileSystem.getScheme());
+    URI uri = path.toUri();
+    String scheme = requireNonNullElse(uri.getScheme(), defaultFileSystem.getScheme());
     if (!scheme.equals(defaultFileSystem.getScheme())) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -118,31 +118,30 @@ final class UserFileSystems {
     }
     String authority =
         requireNonNullElse(
-            place.getScheme() == null ? defaultFileSystem.getAuthority() : place.getAuthority(),
-            "");
+            uri.getScheme() == null ? defaultFileSystem.getAuthority() : uri.getAuthority(), "");
     ClientKey client = new ClientKey(user, authority);
     synchronized (this) {
-      FileSystem known = clients.get(client);
-      if (known != null) {
-        return known;
+      FileSystem cached = clients.get(client);
+      if (cached != null) {
+        return cached;
       }
     }
-    FileSystem made = connect(user, place.getScheme() == null ? defaultFileSystem : place);
+    FileSystem connected = connect(user, uri.getScheme() == null ? defaultFileSystem : uri);
     synchronized (this) {
-      FileSystem first = clients.putIfAbsent(client, made);
-      return first == null ? made : first;
+      FileSystem first = clients.putIfAbsent(client, connected);
+      return first == null ? connected : first;
     }
   }
 
-  private FileSystem connect(String user, URI place) throws IOException {
+  private FileSystem connect(String user, URI uri) throws IOException {
     UserGroupInformation identity =
         UserGroupInformation.createProxyUser(user, UserGroupInformation.getLoginUser());
     try {
-      FileSystem seen =
+      FileSystem fileSystem =
           identity.doAs(
               (PrivilegedExceptionAction<FileSystem>)
-                  () -> FileSystem.get(place, hadoopConfiguration));
-      return new UserFileSystem(seen, identity);
+                  () -> FileSystem.get(uri, hadoopConfiguration));
+      return new UserFileSystem(fileSystem, identity);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -150,9 +149,9 @@ final class UserFileSystems {
   }
 
   /** See {@link HdfsAccess#requireImpersonation}. */
-  void requireAllowed(String probe, Duration patience) {
+  void requireAllowed(String probe, Duration timeout) {
     Path root = new Path("/");
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       try {
         // any answer other than a refused impersonation proves that impersonation is allowed
@@ -184,7 +183,7 @@ final class UserFileSystems {
     }
   }
 
-  private static NyalaException impersonationRefused(IOException answer) {
+  private static NyalaException impersonationRefused(IOException failure) {
     String service;
     try {
       service = UserGroupInformation.getLoginUser().getShortUserName();
@@ -198,7 +197,7 @@ final class UserFileSystems {
             + " is true, but the NameNode does not let "
             + service
             + " impersonate users ("
-            + HdfsAccess.firstLine(answer)
+            + HdfsAccess.firstLine(failure)
             + "). Set "
             + keys
             + ".hosts, and "
@@ -209,6 +208,6 @@ final class UserFileSystems {
             + " of these in nyala.storage.impersonation.probe. Or set "
             + HdfsAccess.IMPERSONATION
             + " to false, so that only policies protect files.",
-        answer);
+        failure);
   }
 }

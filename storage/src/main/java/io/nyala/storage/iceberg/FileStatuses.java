@@ -17,17 +17,21 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
 
 /**
- * Looks up file attributes that Iceberg manifests lack: the hosts of the blocks, and the inode and modification time that executors use as cache keys. Iceberg never changes a file, so the answers are cached, except
- * those for impersonated users. Thread-safe; blocks on the NameNode.
+ * Looks up file attributes that Iceberg manifests lack: the hosts of the blocks, and the inode and
+ * modification time that executors use as cache keys. Iceberg never changes a file, so the answers
+ * are cached, except those for impersonated users. Thread-safe; blocks on the NameNode.
  */
 final class FileStatuses {
   private static final int MAX_FILES = 200_000;
 
-  /** If at least this many files of a directory are needed, the directory is listed instead of each file. */
-  private static final int LISTED = 32;
+  /**
+   * If at least this many files of a directory are needed, the directory is listed instead of each
+   * file.
+   */
+  private static final int MIN_FILES_TO_LIST_DIRECTORY = 32;
 
   private final ParallelCalls parallel;
-  private final RecentValues<String, DataFile> known = new RecentValues<>(MAX_FILES);
+  private final RecentValues<String, DataFile> cache = new RecentValues<>(MAX_FILES);
 
   FileStatuses(ParallelCalls parallel) {
     this.parallel = parallel;
@@ -41,12 +45,12 @@ final class FileStatuses {
    *     length
    */
   Map<String, DataFile> find(HdfsAccess hdfs, Map<String, Long> lengths) {
-    boolean cached = hdfs.user().isEmpty();
+    boolean usesCache = hdfs.user().isEmpty();
     Map<String, DataFile> found = new ConcurrentHashMap<>();
     Map<String, List<String>> byDirectory = new HashMap<>();
     lengths.forEach(
         (path, length) -> {
-          DataFile file = cached ? known.get(path) : null;
+          DataFile file = usesCache ? cache.get(path) : null;
           if (file != null && file.length() == length) {
             found.put(path, file);
           } else {
@@ -56,7 +60,8 @@ final class FileStatuses {
     List<Runnable> calls = new ArrayList<>();
     byDirectory.forEach(
         (directory, paths) -> {
-          for (String listed : paths.size() >= LISTED ? List.of(directory) : paths) {
+          for (String listed :
+              paths.size() >= MIN_FILES_TO_LIST_DIRECTORY ? List.of(directory) : paths) {
             calls.add(() -> list(hdfs, listed, directory, lengths, found));
           }
         });
@@ -82,8 +87,8 @@ final class FileStatuses {
                   + lengths.get(path)
                   + "; restore the file");
         }
-        if (cached) {
-          known.put(path, file, 1);
+        if (usesCache) {
+          cache.put(path, file, 1);
         }
       }
     }
@@ -98,7 +103,7 @@ final class FileStatuses {
       HdfsAccess hdfs,
       String listed,
       String directory,
-      Map<String, Long> wanted,
+      Map<String, Long> lengths,
       Map<String, DataFile> into) {
     RemoteIterator<LocatedFileStatus> entries = hdfs.listOrNull(new Path(listed));
     try {
@@ -106,10 +111,10 @@ final class FileStatuses {
         LocatedFileStatus entry = entries.next();
         String path = directory + entry.getPath().getName();
         // If the requested path is a directory instead of a file, its children must be ignored.
-        boolean asked =
+        boolean isRequestedEntry =
             listed.equals(directory)
                 || (listed.equals(path) && entry.getPath().depth() == new Path(path).depth());
-        if (entry.isFile() && asked && wanted.containsKey(path)) {
+        if (entry.isFile() && isRequestedEntry && lengths.containsKey(path)) {
           into.put(path, DataFile.of(entry));
         }
       }
@@ -121,6 +126,6 @@ final class FileStatuses {
   }
 
   void clear() {
-    known.clear();
+    cache.clear();
   }
 }

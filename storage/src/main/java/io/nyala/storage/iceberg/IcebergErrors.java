@@ -18,8 +18,8 @@ final class IcebergErrors {
   }
 
   /**
-   * Translates a failure of the Iceberg library. The original message goes to the log only, because it may quote names
-   * and values of the metadata.
+   * Translates a failure of the Iceberg library. The original message goes to the log only, because
+   * it may quote names and values of the metadata.
    *
    * @param what the files that were read
    */

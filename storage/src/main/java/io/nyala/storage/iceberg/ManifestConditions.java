@@ -15,7 +15,8 @@ import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the pushed conditions of a scan into an expression with which the Iceberg library skips manifests and files. These conditions are deliberately not translated:
+ * Translates the pushed conditions of a scan into an expression with which the Iceberg library
+ * skips manifests and files. These conditions are deliberately not translated:
  *
  * <ul>
  *   <li>comparisons of FLOAT and DOUBLE, because Iceberg orders NaN and zeros in its own way
@@ -27,7 +28,10 @@ final class ManifestConditions extends PushedConditions<Expression> {
   private static final int NANOS_PER_MICRO = 1_000;
   private static final long MICROS_PER_SECOND = 1_000_000L;
 
-  /** Maximum distance of date and timestamp literals from 1970, in days. Larger values could overflow Iceberg's partition transforms, which use 32-bit integers. */
+  /**
+   * Maximum distance of date and timestamp literals from 1970, in days. Larger values could
+   * overflow Iceberg's partition transforms, which use 32-bit integers.
+   */
   private static final long MAX_DAYS = 3_000_000;
 
   private final ScanSpec scan;
@@ -39,7 +43,9 @@ final class ManifestConditions extends PushedConditions<Expression> {
     this.schema = schema;
   }
 
-  /** Returns the expression for a scan; always true if no condition can be translated. @param schema the Iceberg schema that corresponds to the scan's {@code fileColumns}
+  /**
+   * Returns the expression for a scan; always true if no condition can be translated. @param schema
+   * the Iceberg schema that corresponds to the scan's {@code fileColumns}
    */
   static Expression of(ScanSpec scan, Schema schema) {
     Expression all = new ManifestConditions(scan, schema).translate(scan);
@@ -72,7 +78,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
   @Override
   protected @Nullable Expression compare(Comparison comparison, int column, Object literal) {
     String name = field(column).name();
-    Object value = value(field(column).type(), literal);
+    Object value = toIcebergValue(field(column).type(), literal);
     if (value == null) {
       return null;
     }
@@ -89,7 +95,7 @@ final class ManifestConditions extends PushedConditions<Expression> {
   protected @Nullable Expression in(int column, List<Object> literals, boolean negated) {
     List<Object> values = new ArrayList<>();
     for (Object literal : literals) {
-      Object value = value(field(column).type(), literal);
+      Object value = toIcebergValue(field(column).type(), literal);
       if (value == null) {
         return null;
       }
@@ -100,13 +106,13 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   /** Returns a literal in the library's form; null if it must not be used. */
-  private static @Nullable Object value(Type type, Object literal) {
+  private static @Nullable Object toIcebergValue(Type type, Object literal) {
     return switch (type.typeId()) {
       case BOOLEAN -> literal instanceof Boolean ? literal : null;
       case INTEGER -> isWithin(literal, Integer.MAX_VALUE / 2) ? literal : null;
       case LONG -> isWithin(literal, Long.MAX_VALUE - Integer.MAX_VALUE) ? literal : null;
       case DATE -> isWithin(literal, MAX_DAYS) ? literal : null;
-      case STRING -> literal instanceof String text && isPlain(text) ? text : null;
+      case STRING -> literal instanceof String text && isBelowSurrogates(text) ? text : null;
       case DECIMAL ->
           literal instanceof BigDecimal number
                   && number.scale() == ((Types.DecimalType) type).scale()
@@ -125,8 +131,11 @@ final class ManifestConditions extends PushedConditions<Expression> {
     return literal instanceof Long number && number > -limit && number < limit;
   }
 
-  /** Returns whether all characters of a string are below U+D800. This excludes unpaired surrogates and the replacement character for invalid UTF-8. */
-  private static boolean isPlain(String text) {
+  /**
+   * Returns whether all characters of a string are below U+D800. This excludes unpaired surrogates
+   * and the replacement character for invalid UTF-8.
+   */
+  private static boolean isBelowSurrogates(String text) {
     return text.chars().allMatch(unit -> unit < Character.MIN_SURROGATE);
   }
 

@@ -10,7 +10,8 @@ import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.SeekableInputStream;
 
 /**
- * Gives the Iceberg library read-only access to the files of one table, as one user. Files outside the table's permitted directories are rejected. Thread-safe.
+ * Gives the Iceberg library read-only access to the files of one table, as one user. Files outside
+ * the table's permitted directories are rejected. Thread-safe.
  */
 @SuppressWarnings("serial") // FileIO is serializable for other engines
 final class MetadataFiles implements FileIO {
@@ -42,7 +43,9 @@ final class MetadataFiles implements FileIO {
     throw new UnsupportedOperationException("Iceberg tables are only read");
   }
 
-  /** A file that the Iceberg library reads. @param knownLength length in bytes; negative if the file system must be asked
+  /**
+   * A file that the Iceberg library reads. @param knownLength length in bytes; negative if the file
+   * system must be asked
    */
   private record Input(HdfsAccess hdfs, String location, Path path, long knownLength)
       implements InputFile {
@@ -63,7 +66,7 @@ final class MetadataFiles implements FileIO {
     public SeekableInputStream newStream() {
       hdfs.countNameNodeCalls(1);
       try {
-        return new Bytes(hdfs.fileSystem(path).open(path));
+        return new SeekableInput(hdfs.fileSystem(path).open(path));
       } catch (IOException e) {
         throw HdfsAccess.failed("read", path, e);
       }
@@ -75,10 +78,10 @@ final class MetadataFiles implements FileIO {
     }
   }
 
-  private static final class Bytes extends SeekableInputStream {
+  private static final class SeekableInput extends SeekableInputStream {
     private final FSDataInputStream in;
 
-    Bytes(FSDataInputStream in) {
+    SeekableInput(FSDataInputStream in) {
       this.in = in;
     }
 

@@ -29,7 +29,8 @@ import org.apache.iceberg.util.DateTimeUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table that describes an Iceberg table, such as {@code db.t.snapshots}. The columns with min/max bounds and partition values are omitted, because they could reveal values of dropped columns.
+ * A table that describes an Iceberg table, such as {@code db.t.snapshots}. The columns with min/max
+ * bounds and partition values are omitted, because they could reveal values of dropped columns.
  */
 public final class MetadataTable {
   /** The format of {@link #lines}. */
@@ -117,26 +118,26 @@ public final class MetadataTable {
     }
     StringJoiner line = new StringJoiner("\1");
     for (int i = 0; i < schema.columns().size(); i++) {
-      line.add(text(schema.columns().get(i).type(), row.get(i, Object.class)));
+      line.add(formatValue(schema.columns().get(i).type(), row.get(i, Object.class)));
     }
     lines.add(line.toString());
   }
 
-  private static String text(Type type, @Nullable Object value) {
+  private static String formatValue(Type type, @Nullable Object value) {
     if (value == null) {
       return "\\N";
     }
     if (value instanceof Map<?, ?> map) {
       StringJoiner entries = new StringJoiner("\2");
-      map.forEach((key, entry) -> entries.add(escaped(key) + "\3" + escaped(entry)));
+      map.forEach((key, entry) -> entries.add(escape(key) + "\3" + escape(entry)));
       return entries.toString();
     }
     return type.typeId() == Type.TypeID.TIMESTAMP
         ? TIME.format(DateTimeUtil.timestamptzFromMicros((Long) value))
-        : escaped(value);
+        : escape(value);
   }
 
-  private static String escaped(Object value) {
+  private static String escape(Object value) {
     return String.valueOf(value)
         .replaceAll("[\\\\\1\2\3]", "\\\\$0")
         .replace("\n", "\\n")

@@ -19,8 +19,8 @@ final class RecentValues<K, V> {
   }
 
   synchronized @Nullable V get(K key) {
-    Weighed<V> known = values.get(key);
-    return known == null ? null : known.value();
+    Weighed<V> entry = values.get(key);
+    return entry == null ? null : entry.value();
   }
 
   /** Adds a value, unless it alone is heavier than the limit. */

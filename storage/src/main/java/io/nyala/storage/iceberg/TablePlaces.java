@@ -13,34 +13,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories in which the files of one Iceberg table may be. Iceberg metadata can refer to any path. Without this restriction, a user with write access to one table's directory could read every file that the server can read. For the same reason the directories never come from the metadata, nor from {@code
- * write.data.path} or other parameters that Iceberg copies from the metadata into the metastore.
+ * The directories in which the files of one Iceberg table may be. Iceberg metadata can refer to any
+ * path. Without this restriction, a user with write access to one table's directory could read
+ * every file that the server can read. For the same reason the directories never come from the
+ * metadata, nor from {@code write.data.path} or other parameters that Iceberg copies from the
+ * metadata into the metastore.
  *
  * @param directories in normal form, each with a slash at the end
  */
 record TablePlaces(TableName table, List<String> directories, Locations locations) {
   private static final Logger LOG = LoggerFactory.getLogger(TablePlaces.class);
 
-  /** Returns the permitted directories of a table: its location and the shared directories. @param shared directories in which every table may have files
+  /**
+   * Returns the permitted directories of a table: its location and the shared directories. @param
+   * sharedDirectories directories in which every table may have files
    */
-  static TablePlaces of(TableSnapshot table, List<String> shared, Locations locations) {
-    return of(table.name(), table.location(), shared, locations);
+  static TablePlaces of(TableSnapshot table, List<String> sharedDirectories, Locations locations) {
+    return of(table.name(), table.location(), sharedDirectories, locations);
   }
 
   static TablePlaces of(
-      TableName table, String location, List<String> shared, Locations locations) {
-    List<String> given = new ArrayList<>(shared);
-    given.add(location);
+      TableName table, String location, List<String> sharedDirectories, Locations locations) {
+    List<String> candidates = new ArrayList<>(sharedDirectories);
+    candidates.add(location);
     return new TablePlaces(
         table,
-        given.stream()
-            .flatMap(directory -> normal(directory, locations).stream())
+        candidates.stream()
+            .flatMap(directory -> tryNormalize(directory, locations).stream())
             .map(directory -> directory.endsWith("/") ? directory : directory + "/")
             .toList(),
         locations);
   }
 
-  private static Optional<String> normal(String location, Locations locations) {
+  private static Optional<String> tryNormalize(String location, Locations locations) {
     try {
       return Optional.of(locations.normalize(location));
     } catch (NyalaException e) {
@@ -54,22 +59,25 @@ record TablePlaces(TableName table, List<String> directories, Locations location
    * @throws NyalaException ACCESS_DENIED if the file is outside of the directories
    */
   String require(String path) {
-    String normal;
+    String normalized;
     try {
-      normal = locations.normalize(path);
+      normalized = locations.normalize(path);
     } catch (NyalaException e) {
-      throw outside(e.getMessage());
+      throw outsideTableError(e.getMessage());
     }
     for (String directory : directories) {
-      if (normal.startsWith(directory)) {
-        return normal;
+      if (normalized.startsWith(directory)) {
+        return normalized;
       }
     }
-    throw outside(normal);
+    throw outsideTableError(normalized);
   }
 
-  /** Returns the error for a file outside the permitted directories. The path is only logged, because it can contain values of masked partition columns. */
-  private NyalaException outside(String detail) {
+  /**
+   * Returns the error for a file outside the permitted directories. The path is only logged,
+   * because it can contain values of masked partition columns.
+   */
+  private NyalaException outsideTableError(String detail) {
     LOG.warn("Refused a file of the Iceberg table {}: {}", table, detail);
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,

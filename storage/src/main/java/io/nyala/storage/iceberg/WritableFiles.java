@@ -10,8 +10,9 @@ import org.apache.iceberg.io.OutputFile;
 import org.apache.iceberg.io.PositionOutputStream;
 
 /**
- * Lets Iceberg's library read, write and delete the files of one table, as one user. Thread-safe. Files are written and deleted only below the table's location in the metastore. Files in
- * shared directories can only be read.
+ * Lets Iceberg's library read, write and delete the files of one table, as one user. Thread-safe.
+ * Files are written and deleted only below the table's location in the metastore. Files in shared
+ * directories can only be read.
  */
 @SuppressWarnings("serial") // FileIO is serializable for other engines
 final class WritableFiles implements FileIO {
@@ -19,7 +20,10 @@ final class WritableFiles implements FileIO {
   private final MetadataFiles readable;
   private final TablePlaces writable;
 
-  /** Creates the file access for one table. @param readable the table's location and the shared directories
+  /**
+   * Creates the file access for one table. @param readable the table's location and the shared
+   * directories
+   *
    * @param writable only the table's location
    */
   WritableFiles(HdfsAccess hdfs, TablePlaces readable, TablePlaces writable) {

@@ -368,21 +368,21 @@ public final class ConstraintStore {
       constraints.merge(
           part.kind() + " " + part.name(),
           part,
-          (known, more) ->
+          (first, second) ->
               new Constraint(
-                  known.kind(),
-                  known.name(),
-                  concatenate(known.columns(), more.columns()),
-                  known.parent(),
-                  concatenate(known.parentColumns(), more.parentColumns()),
-                  known.expression(),
-                  known.enabled(),
-                  known.rely()));
+                  first.kind(),
+                  first.name(),
+                  concatenate(first.columns(), second.columns()),
+                  first.parent(),
+                  concatenate(first.parentColumns(), second.parentColumns()),
+                  first.expression(),
+                  first.enabled(),
+                  first.rely()));
     }
 
-    private static List<String> concatenate(List<String> known, List<String> more) {
-      List<String> all = new ArrayList<>(known);
-      all.addAll(more);
+    private static List<String> concatenate(List<String> first, List<String> second) {
+      List<String> all = new ArrayList<>(first);
+      all.addAll(second);
       return all;
     }
 

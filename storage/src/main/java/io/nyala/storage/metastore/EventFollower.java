@@ -103,7 +103,7 @@ final class EventFollower {
       return;
     }
     try {
-      long asked = System.nanoTime();
+      long pollStartNanos = System.nanoTime();
       Optional<String> reason = unreliabilityReason.get();
       if (reason.isEmpty()) {
         reason = follow();
@@ -112,7 +112,7 @@ final class EventFollower {
         stop(reason.get());
         return;
       }
-      lastSuccessNanos = asked;
+      lastSuccessNanos = pollStartNanos;
       following = true;
       unavailable = false;
     } catch (NyalaException e) {
@@ -175,14 +175,14 @@ final class EventFollower {
       return false;
     }
     while (lastEventId < current) {
-      NotificationEvent known = lastNotification;
-      boolean checked = known == null;
+      NotificationEvent previousEvent = lastNotification;
+      boolean isContinuityChecked = previousEvent == null;
       List<NotificationEvent> events =
-          fetchEvents(checked ? lastEventId : lastEventId - 1, EVENTS_PER_CALL);
+          fetchEvents(isContinuityChecked ? lastEventId : lastEventId - 1, EVENTS_PER_CALL);
       long before = lastEventId;
       for (NotificationEvent event : events) {
-        if (!checked && event.getEventId() == lastEventId) {
-          if (!isSame(event, known)) {
+        if (!isContinuityChecked && event.getEventId() == lastEventId) {
+          if (!isSame(event, previousEvent)) {
             return false;
           }
         } else if (event.getEventId() == lastEventId + 1) {
@@ -192,7 +192,7 @@ final class EventFollower {
         } else {
           return false;
         }
-        checked = true;
+        isContinuityChecked = true;
       }
       if (lastEventId == before) {
         return false;

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import org.apache.hadoop.hive.metastore.api.NotificationEvent;
 
-/** Parses the JSON message of a metastore event for details that are missing from the event's fields. */
+/**
+ * Parses the JSON message of a metastore event for details that are missing from the event's
+ * fields.
+ */
 final class EventMessages {
   private static final JsonFactory JSON = new JsonFactory();
 

@@ -93,7 +93,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   private final Object lock = new Object();
 
   /** The locks of {@link #rewriteAlone}. The hash of a table's name selects one. */
-  private final List<Lock> rewrites = Stream.<Lock>generate(ReentrantLock::new).limit(256).toList();
+  private final List<Lock> rewriteLocks =
+      Stream.<Lock>generate(ReentrantLock::new).limit(256).toList();
 
   // guarded by lock; ordered from the least to the most recently used
   private final Map<TableName, CachedTable> tables =
@@ -115,8 +116,9 @@ public final class MetastoreCatalog implements AutoCloseable {
     this(client, config, table -> Optional.empty());
   }
 
-  /** Creates a catalog and starts to poll the notification log, if polling is enabled. @param icebergColumns returns the current columns of an Iceberg table; empty if they are
-   *     unknown
+  /**
+   * Creates a catalog and starts to poll the notification log, if polling is enabled. @param
+   * icebergColumns returns the current columns of an Iceberg table; empty if they are unknown
    */
   public MetastoreCatalog(
       MetastoreClient client,
@@ -226,12 +228,14 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Runs work that loads a table, changes it and stores it again. Calls for the same table are serialized within this process. Otherwise one call could overwrite the change of another, for example newly added tags.
+   * Runs work that loads a table, changes it and stores it again. Calls for the same table are
+   * serialized within this process. Otherwise one call could overwrite the change of another, for
+   * example newly added tags.
    */
   public void rewriteAlone(TableName name, Runnable work) {
-    Lock rewriting = rewrites.get(Math.floorMod(name.hashCode(), rewrites.size()));
+    Lock rewriteLock = rewriteLocks.get(Math.floorMod(name.hashCode(), rewriteLocks.size()));
     try {
-      rewriting.lockInterruptibly();
+      rewriteLock.lockInterruptibly();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new NyalaException(
@@ -240,7 +244,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     try {
       work.run();
     } finally {
-      rewriting.unlock();
+      rewriteLock.unlock();
     }
   }
 
@@ -286,7 +290,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     if (known != null && isFresh(known) && !client.systemTables().grows(name)) {
       return Optional.of(known);
     }
-    long asked = System.nanoTime();
+    long loadStartNanos = System.nanoTime();
     Table table = load(name);
     if (table == null) {
       invalidate(name);
@@ -297,13 +301,14 @@ public final class MetastoreCatalog implements AutoCloseable {
     Optional<List<Column>> schema =
         stored.isIceberg() ? icebergColumns.apply(stored) : Optional.empty();
     schema.ifPresent(columns -> table.getSd().setCols(MetastoreObjects.fields(columns)));
-    boolean same = known != null && !known.snapshot().isPartitioned() && known.table.equals(table);
-    long id = same ? known.snapshot().snapshotId() : nextSnapshotId.getAndIncrement();
+    boolean isUnchanged =
+        known != null && !known.snapshot().isPartitioned() && known.table.equals(table);
+    long id = isUnchanged ? known.snapshot().snapshotId() : nextSnapshotId.getAndIncrement();
     TableSnapshot snapshot =
         stored.isIceberg()
             ? stored.withSchema(schema.orElse(stored.allColumns()), id)
             : MetastoreObjects.table(table, id);
-    CachedTable loaded = new CachedTable(this, table, snapshot, asked);
+    CachedTable loaded = new CachedTable(this, table, snapshot, loadStartNanos);
     synchronized (lock) {
       if (invalidationCount == before) {
         tables.put(name, loaded);
@@ -436,7 +441,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Returns the database of exactly this name, or empty. A database that the metastore returns under a different name is ignored.
+   * Returns the database of exactly this name, or empty. A database that the metastore returns
+   * under a different name is ignored.
    */
   public Optional<DatabaseInfo> database(String name) {
     return client.read(
@@ -589,17 +595,17 @@ public final class MetastoreCatalog implements AutoCloseable {
     }
 
     /**
-     * Returns statistics over the given partitions, see {@link StatisticsStore#read}. Results are cached
-     * together with the table, since statements that differ only in a constant need the same
+     * Returns statistics over the given partitions, see {@link StatisticsStore#read}. Results are
+     * cached together with the table, since statements that differ only in a constant need the same
      * statistics.
      */
     public TableStatistics statistics(
         StatisticsStore store, Collection<PartitionSnapshot> of, List<String> columns) {
-      StatisticsKey wanted =
+      StatisticsKey key =
           new StatisticsKey(
               of.stream().map(PartitionSnapshot::name).toList(), List.copyOf(columns));
       synchronized (this) {
-        TableStatistics known = statistics.get(wanted);
+        TableStatistics known = statistics.get(key);
         if (known != null) {
           return known;
         }
@@ -607,7 +613,7 @@ public final class MetastoreCatalog implements AutoCloseable {
       TableStatistics read = store.read(snapshot, of, columns);
       if (of.size() <= MAX_PARTITIONS_OF_STATISTICS) {
         synchronized (this) {
-          statistics.put(wanted, read);
+          statistics.put(key, read);
         }
       }
       return read;
@@ -669,7 +675,10 @@ public final class MetastoreCatalog implements AutoCloseable {
       return complete;
     }
 
-    /** Returns whether {@link #confirmTagsOf} has confirmed that the cached tags are current for these committed writes. */
+    /**
+     * Returns whether {@link #confirmTagsOf} has confirmed that the cached tags are current for
+     * these committed writes.
+     */
     public synchronized boolean hasTagsOf(String writes) {
       return writesOfTags.equals(writes);
     }
@@ -679,7 +688,9 @@ public final class MetastoreCatalog implements AutoCloseable {
       writesOfTags = writes;
     }
 
-    /** Returns whether both objects describe the same table, and not a dropped and re-created one. */
+    /**
+     * Returns whether both objects describe the same table, and not a dropped and re-created one.
+     */
     public boolean isSameTableAs(CachedTable other) {
       return table.getId() == other.table.getId()
           && table.getCreateTime() == other.table.getCreateTime();

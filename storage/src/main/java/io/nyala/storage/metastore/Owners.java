@@ -14,7 +14,8 @@ import org.apache.hadoop.hive.metastore.api.PrincipalType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the user who owns a database or table. Ownership by a role or a group is ignored. Thread-safe; blocks on the metastore.
+ * Looks up the user who owns a database or table. Ownership by a role or a group is ignored.
+ * Thread-safe; blocks on the metastore.
  */
 public final class Owners {
   private final MetastoreCatalog catalog;
@@ -45,27 +46,28 @@ public final class Owners {
 
   /** Returns whether a user owns a database. False also if the database does not exist. */
   public boolean ownsDatabase(String user, String database) {
-    CachedOwner known = databases.get(database);
-    if (known == null
-        || (System.nanoTime() - known.loadedNanos() > freshNanos
+    CachedOwner entry = databases.get(database);
+    if (entry == null
+        || (System.nanoTime() - entry.loadedNanos() > freshNanos
             && !followsChanges.getAsBoolean())) {
       long before = invalidationCount.get();
-      long asked = System.nanoTime();
+      long loadStartNanos = System.nanoTime();
       Optional<DatabaseInfo> info = catalog.database(database);
       if (info.isEmpty()) {
         // missing databases are not cached, as there is no limit to the names that can be asked for
         databases.remove(database);
         return false;
       }
-      known =
-          new CachedOwner(info.get().ownerType().equals("USER") ? info.get().owner() : "", asked);
-      databases.put(database, known);
+      entry =
+          new CachedOwner(
+              info.get().ownerType().equals("USER") ? info.get().owner() : "", loadStartNanos);
+      databases.put(database, entry);
       if (invalidationCount.get() != before) {
         // something changed meanwhile: the answer may be from before the change and is not cached
         databases.remove(database);
       }
     }
-    return known.owner().equals(user);
+    return entry.owner().equals(user);
   }
 
   /** Returns whether a user owns a table or view. False also if it does not exist. */

@@ -31,8 +31,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Determines which writes of transactional tables a query sees.
  *
- * <p>After a compaction, the metastore deletes the replaced files as soon as all transactions that began before the compaction have ended. A transaction therefore stays open while a query reads. Opening a transaction takes as long as a short query, so all queries that begin within a minute share one transaction.
- * Thread-safe; blocks on the metastore.
+ * <p>After a compaction, the metastore deletes the replaced files as soon as all transactions that
+ * began before the compaction have ended. A transaction therefore stays open while a query reads.
+ * Opening a transaction takes as long as a short query, so all queries that begin within a minute
+ * share one transaction. Thread-safe; blocks on the metastore.
  */
 public final class ReaderTransactions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderTransactions.class);
@@ -247,19 +249,22 @@ public final class ReaderTransactions implements AutoCloseable {
             return true;
           });
     } catch (NyalaException e) {
-      LOG.info("Metastore transaction {} could not be ended and will time out: {}", shared.id, e.getMessage());
+      LOG.info(
+          "Metastore transaction {} could not be ended and will time out: {}",
+          shared.id,
+          e.getMessage());
     }
   }
 
   @Override
   public void close() {
     heartbeats.shutdownNow();
-    List<SharedTransaction> left;
+    List<SharedTransaction> remaining;
     synchronized (this) {
-      left = List.copyOf(openTransactions);
+      remaining = List.copyOf(openTransactions);
       openTransactions.clear();
       newest = null;
     }
-    left.forEach(this::end);
+    remaining.forEach(this::end);
   }
 }

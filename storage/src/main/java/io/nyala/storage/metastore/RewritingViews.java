@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The materialized views of all databases that the optimizer may read instead of their source
- * tables. They are loaded with one call and cached until a table that may be such a view is created, altered or dropped. If the metastore cannot list the views, queries run
- * without them. Thread-safe.
+ * tables. They are loaded with one call and cached until a table that may be such a view is
+ * created, altered or dropped. If the metastore cannot list the views, queries run without them.
+ * Thread-safe.
  */
 public final class RewritingViews {
   private static final Logger LOG = LoggerFactory.getLogger(RewritingViews.class);
@@ -72,14 +73,14 @@ public final class RewritingViews {
             || (before.complete() && followsChanges.getAsBoolean()))) {
       return before.views();
     }
-    long asked = System.nanoTime();
+    long loadStartNanos = System.nanoTime();
     long changesBefore = invalidationCount.get();
     CachedViews loaded;
     try {
-      loaded = new CachedViews(load(), asked, true);
+      loaded = new CachedViews(load(), loadStartNanos, true);
     } catch (NyalaException e) {
       LOG.info("Cannot list materialized views; queries run without them: {}", e.getMessage());
-      loaded = new CachedViews(Map.of(), asked, false);
+      loaded = new CachedViews(Map.of(), loadStartNanos, false);
     }
     if (invalidationCount.get() == changesBefore) {
       cached = loaded;

@@ -54,28 +54,28 @@ public final class TableDescription {
 
   /** Returns these details without the query text of a view. */
   public TableDescription withoutQuery() {
-    Table less = table.deepCopy();
-    less.unsetViewOriginalText();
-    less.unsetViewExpandedText();
-    return new TableDescription(less);
+    Table copy = table.deepCopy();
+    copy.unsetViewOriginalText();
+    copy.unsetViewExpandedText();
+    return new TableDescription(copy);
   }
 
   /**
    * Returns all details in Thrift's notation, as DESCRIBE EXTENDED prints them.
    *
    * @param database the name under which the user knows the table's database
-   * @param known accepts the names of the columns that the user is permitted to see
-   * @param whole whether the user may read all rows unfiltered and unmasked. Otherwise the text
-   *     leaves out everything that reveals values or numbers of rows
+   * @param isColumnVisible accepts the names of the columns that the user is permitted to see
+   * @param canReadAllRows whether the user may read all rows unfiltered and unmasked. Otherwise the
+   *     text leaves out everything that reveals values or numbers of rows
    */
-  public String text(String database, Predicate<String> known, boolean whole) {
+  public String text(String database, Predicate<String> isColumnVisible, boolean canReadAllRows) {
     Table shown = table.deepCopy();
     shown.setDbName(database);
-    removeHiddenDetails(shown.getSd(), known, whole);
+    removeHiddenDetails(shown.getSd(), isColumnVisible, canReadAllRows);
     if (shown.getPartitionKeys() != null) {
-      shown.getPartitionKeys().removeIf(key -> !known.test(key.getName()));
+      shown.getPartitionKeys().removeIf(key -> !isColumnVisible.test(key.getName()));
     }
-    shown.setParameters(visibleParameters(shown.getParameters(), whole));
+    shown.setParameters(visibleParameters(shown.getParameters(), canReadAllRows));
     shown.getParameters().remove(Materialization.PROOF);
     // The creation metadata lists all source tables, which the user may not be permitted to see.
     shown.unsetCreationMetadata();
@@ -83,34 +83,35 @@ public final class TableDescription {
   }
 
   /** Returns the details of a partition in the same notation and with the same restrictions. */
-  static String text(Partition partition, Predicate<String> known, boolean whole) {
+  static String text(
+      Partition partition, Predicate<String> isColumnVisible, boolean canReadAllRows) {
     Partition shown = partition.deepCopy();
-    removeHiddenDetails(shown.getSd(), known, whole);
-    shown.setParameters(visibleParameters(shown.getParameters(), whole));
+    removeHiddenDetails(shown.getSd(), isColumnVisible, canReadAllRows);
+    shown.setParameters(visibleParameters(shown.getParameters(), canReadAllRows));
     return shown.toString();
   }
 
   private static void removeHiddenDetails(
-      StorageDescriptor storage, Predicate<String> known, boolean whole) {
+      StorageDescriptor storage, Predicate<String> isColumnVisible, boolean canReadAllRows) {
     List<FieldSchema> columns = storage.getCols();
     if (columns != null) {
-      columns.removeIf(column -> !known.test(column.getName()));
+      columns.removeIf(column -> !isColumnVisible.test(column.getName()));
     }
     if (storage.getBucketCols() != null) {
-      storage.getBucketCols().removeIf(known.negate());
+      storage.getBucketCols().removeIf(isColumnVisible.negate());
     }
     if (storage.getSortCols() != null) {
-      storage.getSortCols().removeIf(order -> !known.test(order.getCol()));
+      storage.getSortCols().removeIf(order -> !isColumnVisible.test(order.getCol()));
     }
-    if (!whole) {
+    if (!canReadAllRows) {
       storage.unsetSkewedInfo(); // it contains values of rows
     }
   }
 
   private static Map<String, String> visibleParameters(
-      @Nullable Map<String, String> parameters, boolean whole) {
+      @Nullable Map<String, String> parameters, boolean canReadAllRows) {
     Map<String, String> shown = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
-    shown.keySet().removeIf(name -> !whole && StatisticsParameters.revealsRows(name));
+    shown.keySet().removeIf(name -> !canReadAllRows && StatisticsParameters.revealsRows(name));
     return shown;
   }
 }

@@ -120,28 +120,30 @@ final class TableListings {
 
     synchronized List<TableSummary> current() {
       Set<String> names = new HashSet<>(changedTables);
-      List<TableSummary> known = tables;
+      List<TableSummary> cachedTables = tables;
       boolean usable =
-          known != null
+          cachedTables != null
               && (System.nanoTime() - loadedAtNanos <= freshNanos || followsChanges.getAsBoolean());
       if (usable && names.isEmpty()) {
-        return known;
+        return cachedTables;
       }
       // Removed before the metastore is asked: a table that changes from now on is added again and
       // loaded by the next call.
       changedTables.removeAll(names);
       tables = null;
-      long asked = System.nanoTime();
+      long loadStartNanos = System.nanoTime();
       List<TableSummary> updated;
       if (usable
           && names.size() <= MAX_CHANGED_TABLES
           && names.stream().allMatch(name -> PLAIN_NAME.matcher(name).matches())) {
         updated = load(database, String.join("|", names));
-        known.stream().filter(table -> !names.contains(table.name().table())).forEach(updated::add);
+        cachedTables.stream()
+            .filter(table -> !names.contains(table.name().table()))
+            .forEach(updated::add);
         updated.sort(BY_NAME);
       } else {
         updated = load(database, "*");
-        loadedAtNanos = asked;
+        loadedAtNanos = loadStartNanos;
       }
       tables = List.copyOf(updated);
       return tables;

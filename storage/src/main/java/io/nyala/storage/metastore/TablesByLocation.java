@@ -91,12 +91,12 @@ public final class TablesByLocation {
 
   /** Returns the tables whose directory is the given one, or an ancestor or descendant of it. */
   public List<TableName> tablesOverlapping(String location) {
-    String place = path(location);
+    String target = path(location);
     List<TableName> found = new ArrayList<>();
     currentLocations()
         .forEach(
             (name, other) -> {
-              if (other.isIn(place) || contains(other.path(), place)) {
+              if (other.isIn(target) || contains(other.path(), target)) {
                 found.add(name);
               }
             });
@@ -110,9 +110,9 @@ public final class TablesByLocation {
   public Set<String> locationsOutside(Collection<String> directories) {
     List<String> covered = directories.stream().map(TablesByLocation::path).toList();
     Set<String> outside = new TreeSet<>();
-    for (TableLocation place : currentLocations().values()) {
-      if (covered.stream().noneMatch(place::isIn)) {
-        outside.add(place.fileSystem() + place.path());
+    for (TableLocation target : currentLocations().values()) {
+      if (covered.stream().noneMatch(target::isIn)) {
+        outside.add(target.fileSystem() + target.path());
       }
     }
     return outside;
@@ -132,9 +132,9 @@ public final class TablesByLocation {
       forgetAll();
     }
     long before = invalidationCount.get();
-    Map<TableName, TableLocation> places;
+    Map<TableName, TableLocation> locations;
     synchronized (lock) {
-      places = new HashMap<>(cachedLocations);
+      locations = new HashMap<>(cachedLocations);
     }
     Map<String, List<String>> missing = new HashMap<>();
     List<TableName> present = new ArrayList<>();
@@ -143,21 +143,21 @@ public final class TablesByLocation {
         continue;
       }
       present.add(table.name());
-      if (!places.containsKey(table.name())) {
+      if (!locations.containsKey(table.name())) {
         missing
             .computeIfAbsent(table.name().database(), database -> new ArrayList<>())
             .add(table.name().table());
       }
     }
-    places.keySet().retainAll(present);
-    missing.forEach((database, tables) -> load(database, tables, places));
+    locations.keySet().retainAll(present);
+    missing.forEach((database, tables) -> load(database, tables, locations));
     synchronized (lock) {
       if (invalidationCount.get() == before) {
         cachedLocations.clear();
-        cachedLocations.putAll(places);
+        cachedLocations.putAll(locations);
       }
     }
-    return places;
+    return locations;
   }
 
   private void load(String database, List<String> tables, Map<TableName, TableLocation> into) {

@@ -50,14 +50,17 @@ public final class WriterTransactions implements AutoCloseable {
   private static final long HEARTBEAT_SECONDS = 20;
 
   /** Longest time that a caller waits for an abort; it then continues in the background. */
-  private static final long ABORT_MILLIS = 500;
+  private static final long ABORT_WAIT_MILLIS = 500;
 
   /** What a statement does to a table, with the lock that Hive takes for it. */
   public enum Intent {
     INSERT(LockType.SHARED_READ, DataOperationType.INSERT),
     /** UPDATE, DELETE or MERGE. Others can read and insert meanwhile. */
     CHANGE(LockType.EXCL_WRITE, DataOperationType.UPDATE),
-    /** INSERT OVERWRITE or TRUNCATE. The lock also blocks Hive's readers, which would otherwise treat the new base directory as committed. */
+    /**
+     * INSERT OVERWRITE or TRUNCATE. The lock also blocks Hive's readers, which would otherwise
+     * treat the new base directory as committed.
+     */
     OVERWRITE(LockType.EXCLUSIVE, DataOperationType.UPDATE);
 
     private final LockType lock;
@@ -173,7 +176,7 @@ public final class WriterTransactions implements AutoCloseable {
       try {
         locks.await(tables, response.getLockid(), response.getState(), cancellation, timeoutMillis);
       } catch (NyalaException e) {
-        throw e.getCause() instanceof NoSuchLockException ? aborted(e) : translated(e);
+        throw e.getCause() instanceof NoSuchLockException ? abortedError(e) : translateError(e);
       }
       return response.getLockid();
     }
@@ -188,7 +191,9 @@ public final class WriterTransactions implements AutoCloseable {
     }
 
     /**
-     * Returns whether another transaction has updated, deleted or overwritten rows of the locked tables or partitions since this transaction was opened. Always true with Hive 3.1, which lacks the call.
+     * Returns whether another transaction has updated, deleted or overwritten rows of the locked
+     * tables or partitions since this transaction was opened. Always true with Hive 3.1, which
+     * lacks the call.
      */
     public boolean hasConflict() {
       try {
@@ -202,8 +207,8 @@ public final class WriterTransactions implements AutoCloseable {
     }
 
     /**
-     * Registers the partitions that a dynamic-partition write has written. Otherwise the metastore would
-     * neither compact these partitions nor remove the files of an aborted write.
+     * Registers the partitions that a dynamic-partition write has written. Otherwise the metastore
+     * would neither compact these partitions nor remove the files of an aborted write.
      */
     public void addPartitions(TableName table, long writeId, List<String> names, Intent intent) {
       AddDynamicPartitions request =
@@ -245,7 +250,7 @@ public final class WriterTransactions implements AutoCloseable {
         return;
       }
       try {
-        aborts.submit(this::sendAbort).get(ABORT_MILLIS, TimeUnit.MILLISECONDS);
+        aborts.submit(this::sendAbort).get(ABORT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException | ExecutionException | RejectedExecutionException e) {
         LOG.info("Transaction {} of query {} will be aborted later: {}", id, queryId, e.toString());
       } catch (InterruptedException e) {
@@ -275,18 +280,18 @@ public final class WriterTransactions implements AutoCloseable {
       try {
         return client.read(what, call);
       } catch (NyalaException e) {
-        throw translated(e);
+        throw translateError(e);
       }
     }
 
-    private NyalaException translated(NyalaException e) {
+    private NyalaException translateError(NyalaException e) {
       return e.getCause() instanceof TxnAbortedException
               || e.getCause() instanceof NoSuchTxnException
-          ? aborted(e)
+          ? abortedError(e)
           : e;
     }
 
-    private NyalaException aborted(NyalaException cause) {
+    private NyalaException abortedError(NyalaException cause) {
       return new NyalaException(
           ErrorCode.TRANSACTION_ABORTED,
           "The metastore has aborted transaction "

@@ -1,7 +1,8 @@
 /**
  * Reads the catalog in the Hive Metastore: tables with their partitions, constraints, functions and
- * owners. Tables are cached, and the notification log of the metastore reports which tables changed.
- * Locks and the transactions of readers belong here, too. Data files are not read or written here.
+ * owners. Tables are cached, and the notification log of the metastore reports which tables
+ * changed. Locks and the transactions of readers belong here, too. Data files are not read or
+ * written here.
  *
  * <p>The connections are in {@code metastore.client}, the types of the stored objects in {@code
  * metastore.model}, and changes in {@code metastore.edit}. Read {@link

@@ -33,7 +33,7 @@ final class FileCompletions {
   // guarded by lock
   private final Queue<Task> waiting = new ArrayDeque<>();
   private final List<WrittenFile> written = new ArrayList<>();
-  private final CompletableFuture<Void> settled = new CompletableFuture<>();
+  private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
   private int running;
   private long bufferBytes;
   private boolean closed;
@@ -108,10 +108,10 @@ final class FileCompletions {
   private void drain() {
     while (true) {
       Task task;
-      boolean giveUp;
+      boolean shouldAbandon;
       synchronized (lock) {
         task = waiting.poll();
-        giveUp = stopped || failure != null;
+        shouldAbandon = stopped || failure != null;
         if (task == null) {
           running--;
           break;
@@ -120,7 +120,7 @@ final class FileCompletions {
       Exception problem = null;
       WrittenFile file = null;
       try {
-        if (giveUp) {
+        if (shouldAbandon) {
           task.writer().abandon();
         } else {
           file = task.finish().run();
@@ -138,16 +138,16 @@ final class FileCompletions {
         }
       }
     }
-    settle();
+    signalIfAllEnded();
   }
 
-  private void settle() {
+  private void signalIfAllEnded() {
     synchronized (lock) {
       if (!closed || running > 0 || !waiting.isEmpty()) {
         return;
       }
     }
-    settled.complete(null);
+    allEnded.complete(null);
   }
 
   /**
@@ -158,8 +158,8 @@ final class FileCompletions {
     synchronized (lock) {
       closed = true;
     }
-    settle();
-    return settled;
+    signalIfAllEnded();
+    return allEnded;
   }
 
   /** Abandons the waiting files. */

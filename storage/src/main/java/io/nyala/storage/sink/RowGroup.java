@@ -26,10 +26,10 @@ final class RowGroup {
       if (slotOf[row] == FileLayout.NO_SLOT) {
         continue;
       }
-      long place = (long) partitionOf[row] * slots + slotOf[row];
-      if (rows == null || place != previous) {
-        rows = groups.computeIfAbsent(place, key -> new RowGroup());
-        previous = place;
+      long groupKey = (long) partitionOf[row] * slots + slotOf[row];
+      if (rows == null || groupKey != previous) {
+        rows = groups.computeIfAbsent(groupKey, key -> new RowGroup());
+        previous = groupKey;
       }
       rows.add(row, size);
     }

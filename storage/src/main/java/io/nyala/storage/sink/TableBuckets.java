@@ -33,12 +33,12 @@ final class TableBuckets {
   /**
    * Returns the bucket of each row.
    *
-   * @param otherwise the bucket of all rows if the table has no buckets
+   * @param defaultBucket the bucket of all rows if the table has no buckets
    */
-  int[] of(RowColumn[] columns, int size, int otherwise) {
+  int[] of(RowColumn[] columns, int size, int defaultBucket) {
     int[] buckets = new int[size];
     if (positions.length == 0) {
-      Arrays.fill(buckets, otherwise);
+      Arrays.fill(buckets, defaultBucket);
     } else {
       RowColumn[] keys = new RowColumn[positions.length];
       Arrays.setAll(keys, i -> columns[positions[i]]);

@@ -25,11 +25,12 @@ import org.apache.hadoop.fs.RemoteIterator;
  * <p>A listing that is older than the freshness bound is used only if the directory's modification
  * time proves that it is still valid. The modification time of an HDFS directory changes only when
  * entries are added or removed, not when a file grows. Readers notice that a file has grown, but
- * they never open an empty file; so a listing with empty files cannot be proved valid. A listing is discarded as soon as a commit that affects its directory changes state.
+ * they never open an empty file; so a listing with empty files cannot be proved valid. A listing is
+ * discarded as soon as a commit that affects its directory changes state.
  *
- * <p>A listing that was made as an impersonated user is cached for this user only, and never longer than the freshness
- * bound, because no property of a directory shows that the user has lost access to it. Thread-safe;
- * blocks on the NameNode.
+ * <p>A listing that was made as an impersonated user is cached for this user only, and never longer
+ * than the freshness bound, because no property of a directory shows that the user has lost access
+ * to it. Thread-safe; blocks on the NameNode.
  */
 public final class FileListings {
   private static final int MAX_CACHED_DIRECTORIES = 100_000;
@@ -74,7 +75,8 @@ public final class FileListings {
   }
 
   /**
-   * Returns the time at which the oldest listing of the given locations was made or last proved valid.
+   * Returns the time at which the oldest listing of the given locations was made or last proved
+   * valid.
    */
   long listedNanos(String user, List<String> locations) {
     long now = System.nanoTime();
@@ -116,8 +118,7 @@ public final class FileListings {
     synchronized (lock) {
       listings
           .keySet()
-          .removeIf(
-              place -> place.location().equals(location) || place.location().startsWith(below));
+          .removeIf(key -> key.location().equals(location) || key.location().startsWith(below));
     }
     recent.clear();
     transactional.clear();
@@ -132,35 +133,35 @@ public final class FileListings {
    *     the directory; STALE_SNAPSHOT if the directory is being moved
    */
   List<DataFile> files(String user, TableName table, String location, PendingCommits pending) {
-    ListingKey place = new ListingKey(user, location);
+    ListingKey key = new ListingKey(user, location);
     String version = pending.version(table, location);
-    Listing known;
+    Listing listing;
     synchronized (lock) {
-      known = listings.get(place);
+      listing = listings.get(key);
     }
-    if (known == null || !known.commitVersion().equals(version) || !isValid(known, place)) {
-      known = load(hdfs.as(user), location, version, pending);
+    if (listing == null || !listing.commitVersion().equals(version) || !isValid(listing, key)) {
+      listing = load(hdfs.as(user), location, version, pending);
       synchronized (lock) {
-        listings.put(place, known);
+        listings.put(key, listing);
       }
     }
-    return pending.visible(location, known.files());
+    return pending.visible(location, listing.files());
   }
 
-  private boolean isValid(Listing known, ListingKey place) {
-    if (System.nanoTime() - known.loadedNanos() <= freshNanos) {
+  private boolean isValid(Listing listing, ListingKey key) {
+    if (System.nanoTime() - listing.loadedNanos() <= freshNanos) {
       return true;
     }
-    if (!known.verifiableByTime() || !place.user().isEmpty()) {
+    if (!listing.verifiableByTime() || !key.user().isEmpty()) {
       return false;
     }
-    long asked = System.nanoTime();
-    FileStatus status = hdfs.statusOrNull(new Path(place.location()));
-    if (status == null || status.getModificationTime() != known.directoryModifiedMillis()) {
+    long requestNanos = System.nanoTime();
+    FileStatus status = hdfs.statusOrNull(new Path(key.location()));
+    if (status == null || status.getModificationTime() != listing.directoryModifiedMillis()) {
       return false;
     }
     synchronized (lock) {
-      listings.put(place, known.renewed(asked));
+      listings.put(key, listing.renewed(requestNanos));
     }
     return true;
   }
@@ -168,25 +169,29 @@ public final class FileListings {
   private static Listing load(
       HdfsAccess hdfs, String location, String commitVersion, PendingCommits pending) {
     Path directory = new Path(location);
-    long asked = System.nanoTime();
-    long askedMillis = System.currentTimeMillis();
+    long requestNanos = System.nanoTime();
+    long requestMillis = System.currentTimeMillis();
     FileStatus status = hdfs.statusOrNull(directory);
     if (status == null) {
       pending.requireArrived(location);
-      return new Listing(List.of(), commitVersion, 0, false, asked);
+      return new Listing(List.of(), commitVersion, 0, false, requestNanos);
     }
     if (status.isFile()) {
-      return new Listing(collectFile(hdfs, directory), commitVersion, 0, false, asked);
+      return new Listing(collectFile(hdfs, directory), commitVersion, 0, false, requestNanos);
     }
     List<DataFile> files = new ArrayList<>();
     boolean flat = collect(hdfs, directory, files);
     files.sort(Comparator.comparing(DataFile::path));
-    boolean provable =
+    boolean verifiableByTime =
         flat
-            && status.getModificationTime() + SETTLE_MILLIS < askedMillis
+            && status.getModificationTime() + SETTLE_MILLIS < requestMillis
             && files.stream().noneMatch(file -> file.length() == 0);
     return new Listing(
-        List.copyOf(files), commitVersion, status.getModificationTime(), provable, asked);
+        List.copyOf(files),
+        commitVersion,
+        status.getModificationTime(),
+        verifiableByTime,
+        requestNanos);
   }
 
   private static List<DataFile> collectFile(HdfsAccess hdfs, Path file) {

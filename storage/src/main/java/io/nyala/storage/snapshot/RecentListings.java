@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RecentListings {
   private static final int MAX_DIRECTORIES = 10_000;
 
-  private record Place(String user, TableName table, String location) {}
+  private record DirectoryKey(String user, TableName table, String location) {}
 
   /**
    * The files of one directory as a query saw them.
@@ -32,11 +32,11 @@ final class RecentListings {
   private final long freshNanos;
 
   // guarded by this; ordered from the least to the most recently used
-  private final Map<Place, SeenListing> directories = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<DirectoryKey, SeenListing> directories = new LinkedHashMap<>(16, 0.75f, true);
   private long changes;
 
-  RecentListings(Duration fresh) {
-    this.freshNanos = fresh.toNanos();
+  RecentListings(Duration maxAge) {
+    this.freshNanos = maxAge.toNanos();
   }
 
   /**
@@ -57,7 +57,7 @@ final class RecentListings {
     List<List<DataFile>> files = new ArrayList<>(locations.size());
     long now = System.nanoTime();
     for (String location : locations) {
-      SeenListing seen = directories.get(new Place(user, table, location));
+      SeenListing seen = directories.get(new DirectoryKey(user, table, location));
       if (seen == null
           || now - seen.listedNanos() >= freshNanos
           || !commits.isUnchangedIn(seen.commits(), table, List.of(location))) {
@@ -72,7 +72,7 @@ final class RecentListings {
    * Caches the files that a query saw, unless something has changed since.
    *
    * @param user the user as whom the files were listed
-   * @param since value of {@link #changes} before the files were listed
+   * @param changesBeforeListing value of {@link #changes} before the files were listed
    * @param nanos when the oldest of the listings was made
    */
   synchronized void keep(
@@ -81,14 +81,14 @@ final class RecentListings {
       List<String> locations,
       List<List<DataFile>> files,
       PendingCommits commits,
-      long since,
+      long changesBeforeListing,
       long nanos) {
-    if (since != changes || locations.size() > MAX_DIRECTORIES) {
+    if (changesBeforeListing != changes || locations.size() > MAX_DIRECTORIES) {
       return;
     }
     for (int i = 0; i < locations.size(); i++) {
       directories.put(
-          new Place(user, table, locations.get(i)), new SeenListing(files.get(i), commits, nanos));
+          new DirectoryKey(user, table, locations.get(i)), new SeenListing(files.get(i), commits, nanos));
     }
     var eldest = directories.values().iterator();
     while (directories.size() > MAX_DIRECTORIES) {

@@ -117,8 +117,8 @@ final class TableDigest {
   }
 
   /**
-   * Adds strings to the digest, each prefixed with its length, so that different lists of strings never give
-   * the same bytes.
+   * Adds strings to the digest, each prefixed with its length, so that different lists of strings
+   * never give the same bytes.
    */
   private void add(String... texts) {
     for (String text : texts) {

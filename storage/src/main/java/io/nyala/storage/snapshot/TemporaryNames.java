@@ -18,7 +18,7 @@ public interface TemporaryNames {
         }
 
         @Override
-        public boolean isTemporary(TableName kept) {
+        public boolean isTemporary(TableName internalName) {
           return true;
         }
       };
@@ -27,5 +27,5 @@ public interface TemporaryNames {
   TableName resolve(TableName written);
 
   /** Returns whether a temporary table, given by its internal name, belongs to the session. */
-  boolean isTemporary(TableName kept);
+  boolean isTemporary(TableName internalName);
 }

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches which files of transactional tables a query sees. The writes that are visible to the query determine the files, so an entry stays valid until the next write. An entry is used only while the reader transaction that created it is open, because afterwards the metastore may delete the files of a compacted
- * directory. Thread-safe; blocks on the NameNode.
+ * Caches which files of transactional tables a query sees. The writes that are visible to the query
+ * determine the files, so an entry stays valid until the next write. An entry is used only while
+ * the reader transaction that created it is open, because afterwards the metastore may delete the
+ * files of a compacted directory. Thread-safe; blocks on the NameNode.
  */
 final class TransactionalListings {
   private static final int MAX_FILES = 200_000;
@@ -25,7 +27,7 @@ final class TransactionalListings {
    *
    * @param user the user as whom files are listed; empty for the service's own user
    */
-  private record Key(String user, String location, boolean rowIds) {}
+  private record Key(String user, String location, boolean needsRowIds) {}
 
   /**
    * A listing and the state for which it is valid.
@@ -57,7 +59,7 @@ final class TransactionalListings {
   /**
    * Returns the files of a partition; empty if its directory does not exist.
    *
-   * @param rowIds whether the query asks for ROW__ID
+   * @param needsRowIds whether the query asks for ROW__ID
    * @param transaction the transaction of the metastore that keeps the files from being deleted
    */
   Optional<List<VersionedFile>> files(
@@ -66,18 +68,22 @@ final class TransactionalListings {
       PartitionSnapshot partition,
       VisibleWrites visible,
       long transaction,
-      boolean rowIds) {
-    Key key = new Key(user, partition.location(), rowIds);
+      boolean needsRowIds) {
+    Key key = new Key(user, partition.location(), needsRowIds);
     synchronized (this) {
-      Listing known = listings.get(key);
-      if (known != null && known.isFor(table.snapshotId(), visible.text(), transaction)) {
-        return Optional.of(known.files());
+      Listing cached = listings.get(key);
+      if (cached != null && cached.isFor(table.snapshotId(), visible.text(), transaction)) {
+        return Optional.of(cached.files());
       }
     }
     HdfsAccess asUser = hdfs.as(user);
     Optional<List<VersionedFile>> found =
         new TransactionalFiles(asUser, file -> rowCounts.rows(asUser, file))
-            .find(partition.location(), visible, table.transactions() == Transactions.FULL, rowIds);
+            .find(
+                partition.location(),
+                visible,
+                table.transactions() == Transactions.FULL,
+                needsRowIds);
     found.ifPresent(
         list -> store(key, new Listing(table.snapshotId(), visible.text(), transaction, list)));
     return found;

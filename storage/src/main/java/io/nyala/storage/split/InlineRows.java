@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Splits that contain their rows as lines of text. Used for tables whose rows are in memory and not in files. */
+/**
+ * Splits that contain their rows as lines of text. Used for tables whose rows are in memory and not
+ * in files.
+ */
 final class InlineRows {
   private static final String LINES = "nyala.inline.lines";
   private static final int SPLIT_CHARACTERS = 1 << 20;

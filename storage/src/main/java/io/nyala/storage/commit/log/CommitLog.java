@@ -60,7 +60,8 @@ public final class CommitLog {
   /**
    * The result of one directory listing.
    *
-   * @param number the value of {@code listingCount} when the listing started, which determines whether the listing is recent enough for a caller
+   * @param number the value of {@code listingCount} when the listing started, which determines
+   *     whether the listing is recent enough for a caller
    */
   private record Listing(long number, PendingCommits commits, @Nullable NyalaException failure) {}
 
@@ -102,22 +103,22 @@ public final class CommitLog {
    */
   public PendingCommits view() {
     long before = listingCount.get();
-    Listing look;
+    Listing listing;
     synchronized (listingLock) {
-      look = lastListing;
-      if (look.number() <= before) {
-        look = takeListing(listingCount.incrementAndGet());
-        if (look.failure() == null || !Thread.currentThread().isInterrupted()) {
+      listing = lastListing;
+      if (listing.number() <= before) {
+        listing = takeListing(listingCount.incrementAndGet());
+        if (listing.failure() == null || !Thread.currentThread().isInterrupted()) {
           // a listing that failed only because this thread was interrupted is not shared
-          lastListing = look;
+          lastListing = listing;
         }
       }
     }
-    NyalaException failure = look.failure();
+    NyalaException failure = listing.failure();
     if (failure != null) {
       throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);
     }
-    return look.commits();
+    return listing.commits();
   }
 
   /** Returns the pending commits of all writes except the given one. */
@@ -156,9 +157,9 @@ public final class CommitLog {
 
   private @Nullable CommitRecord recordOf(FileStatus file) {
     String name = file.getPath().getName();
-    CommitRecord known = cache.get(name);
-    if (known != null) {
-      return known;
+    CommitRecord cached = cache.get(name);
+    if (cached != null) {
+      return cached;
     }
     byte[] bytes = new byte[(int) file.getLen()];
     hdfs.countNameNodeCalls(1);
@@ -331,9 +332,9 @@ public final class CommitLog {
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
-  public void requireSettled(TableName table, String place) {
+  public void requireSettled(TableName table, String location) {
     for (Entry entry : entries()) {
-      if (!entry.state().isTerminal() && entry.record().concerns(table, place)) {
+      if (!entry.state().isTerminal() && entry.record().concerns(table, location)) {
         throw writeInProgressError(table);
       }
     }
@@ -355,7 +356,8 @@ public final class CommitLog {
   }
 
   /**
-   * Deletes the note about a move. Called when the directory is at the location that is stored in the metastore.
+   * Deletes the note about a move. Called when the directory is at the location that is stored in
+   * the metastore.
    */
   public void end(DirectoryMove move) {
     hdfs.delete(path(move));
@@ -384,9 +386,9 @@ public final class CommitLog {
     cachedMoves.keySet().retainAll(notes);
     List<DirectoryMove.Owned> moves = new ArrayList<>();
     for (Path file : notes) {
-      DirectoryMove.Owned known = cachedMoves.get(file);
-      if (known != null) {
-        moves.add(known);
+      DirectoryMove.Owned cached = cachedMoves.get(file);
+      if (cached != null) {
+        moves.add(cached);
         continue;
       }
       try (InputStream in = hdfs.open(file.toString())) {
@@ -410,7 +412,8 @@ public final class CommitLog {
   }
 
   /**
-   * Returns the files in this directory whose names end with a suffix. Used for files other than commit records.
+   * Returns the files in this directory whose names end with a suffix. Used for files other than
+   * commit records.
    */
   public List<Path> files(String suffix) {
     return filesWithSuffix(list(), suffix);

@@ -14,8 +14,8 @@ import java.util.zip.CRC32;
  * Lists every step that is needed to make the writes of one statement visible together. Every step
  * can be repeated.
  *
- * @param owner name of the coordinator that writes; used together with {@code lockId} to determine whether
- *     the writer of an unfinished write is still alive
+ * @param owner name of the coordinator that writes; used together with {@code lockId} to determine
+ *     whether the writer of an unfinished write is still alive
  * @param lockId metastore lock of the write, 0 if locks are turned off
  * @param hdfsUser the user as whom every step is done in HDFS, whichever coordinator does it; empty
  *     for the service's own user
@@ -24,9 +24,9 @@ import java.util.zip.CRC32;
 public record CommitRecord(
     String queryId, String owner, long lockId, String hdfsUser, List<TableChange> tables) {
   /**
-   * Marks format NYC3, for writes with impersonation. It adds the user, the origin of loaded files, and the
-   * identity of replaced files beside their paths. Coordinators of an older version cannot read it,
-   * which is intended because they cannot impersonate a user.
+   * Marks format NYC3, for writes with impersonation. It adds the user, the origin of loaded files,
+   * and the identity of replaced files beside their paths. Coordinators of an older version cannot
+   * read it, which is intended because they cannot impersonate a user.
    */
   private static final int USER_MAGIC = 0x4e594333;
 
@@ -45,15 +45,16 @@ public record CommitRecord(
   /**
    * The changes of one target.
    *
-   * @param table the table's name; for INSERT OVERWRITE DIRECTORY, the name that {@code DirectoryTarget} derives
-   *     from its path
+   * @param table the table's name; for INSERT OVERWRITE DIRECTORY, the name that {@code
+   *     DirectoryTarget} derives from its path
    * @param stagingLocation directory that is removed at the end
    * @param moves files to move from the staging directory to data directories. The target names
    *     contain the query id, and the targets are hidden until the record is applied. In an intent
-   *     record: existing files that the write (LOAD DATA) moves into its staging directory, and moves back if it fails
-   * @param deletes files that the write replaces; hidden from readers once the record is applied.
-   *     A newer file at one of these paths is hidden only if the record identifies the
-   *     replaced files by path alone, see {@link ReplacedFile}
+   *     record: existing files that the write (LOAD DATA) moves into its staging directory, and
+   *     moves back if it fails
+   * @param deletes files that the write replaces; hidden from readers once the record is applied. A
+   *     newer file at one of these paths is hidden only if the record identifies the replaced files
+   *     by path alone, see {@link ReplacedFile}
    * @param partitions partitions to add or whose statistics change; for an unpartitioned table one
    *     with an empty name
    */
@@ -77,11 +78,11 @@ public record CommitRecord(
     public TableChange overwrittenBy(TableChange later) {
       List<String> replaced =
           later.partitions().stream().map(partition -> partition.location() + "/").toList();
-      List<Move> left =
+      List<Move> remaining =
           moves.stream()
               .filter(move -> replaced.stream().noneMatch(move.target()::startsWith))
               .toList();
-      return new TableChange(table, stagingLocation, left, deletes, partitions);
+      return new TableChange(table, stagingLocation, remaining, deletes, partitions);
     }
 
     private List<String> addedPartitions() {
@@ -108,15 +109,16 @@ public record CommitRecord(
   }
 
   /** Returns whether this write changes a table, or files at or below a location. */
-  boolean concerns(TableName table, String place) {
+  boolean concerns(TableName table, String location) {
     return tables.stream()
         .anyMatch(
             change ->
                 change.table().equals(table)
-                    || DirectoryMove.isAtOrBelow(change.stagingLocation(), place)
+                    || DirectoryMove.isAtOrBelow(change.stagingLocation(), location)
                     || change.partitions().stream()
                         .anyMatch(
-                            partition -> DirectoryMove.isAtOrBelow(partition.location(), place)));
+                            partition ->
+                                DirectoryMove.isAtOrBelow(partition.location(), location)));
   }
 
   /** Returns the names of all targets, for messages. */
@@ -188,13 +190,13 @@ public record CommitRecord(
     out.writeUTF(queryId);
     out.writeUTF(owner);
     out.writeLong(lockId);
-    boolean ofUser = !hdfsUser.isEmpty();
-    if (ofUser) {
+    boolean isUserFormat = !hdfsUser.isEmpty();
+    if (isUserFormat) {
       out.writeUTF(hdfsUser);
     }
     out.writeInt(tables.size());
     for (TableChange change : tables) {
-      writeChange(out, change, ofUser);
+      writeChange(out, change, isUserFormat);
     }
     for (TableChange change : tables) { // written last, because older versions ignore trailing data
       writeStrings(out, change.addedPartitions());
@@ -204,9 +206,11 @@ public record CommitRecord(
   /**
    * Writes the change of one target.
    *
-   * @param ofUser whether to write the identity of replaced files and the original paths of LOAD DATA files. Writes with impersonation need both, as HDFS may refuse a step for a long time
+   * @param isUserFormat whether to write the identity of replaced files and the original paths of
+   *     LOAD DATA files. Writes with impersonation need both, as HDFS may refuse a step for a long
+   *     time
    */
-  private static void writeChange(DataOutputStream out, TableChange change, boolean ofUser)
+  private static void writeChange(DataOutputStream out, TableChange change, boolean isUserFormat)
       throws IOException {
     out.writeUTF(change.table().database());
     out.writeUTF(change.table().table());
@@ -215,14 +219,14 @@ public record CommitRecord(
     for (Move move : change.moves()) {
       out.writeUTF(move.source());
       out.writeUTF(move.target());
-      if (ofUser) {
+      if (isUserFormat) {
         out.writeUTF(move.origin());
       }
     }
     out.writeInt(change.deletes().size());
     for (ReplacedFile file : change.deletes()) {
       out.writeUTF(file.path());
-      if (ofUser) {
+      if (isUserFormat) {
         out.writeLong(file.fileId());
         out.writeLong(file.length());
         out.writeLong(file.modificationTime());
@@ -293,19 +297,19 @@ public record CommitRecord(
     return new CommitRecord(queryId, owner, lockId, hdfsUser, tables);
   }
 
-  private static TableChange readChange(DataInputStream in, TableName table, boolean ofUser)
+  private static TableChange readChange(DataInputStream in, TableName table, boolean isUserFormat)
       throws IOException {
     String staging = in.readUTF();
     int moveCount = in.readInt();
     List<Move> moves = new ArrayList<>(moveCount);
     for (int i = 0; i < moveCount; i++) {
-      moves.add(new Move(in.readUTF(), in.readUTF(), ofUser ? in.readUTF() : ""));
+      moves.add(new Move(in.readUTF(), in.readUTF(), isUserFormat ? in.readUTF() : ""));
     }
     int deleteCount = in.readInt();
     List<ReplacedFile> deletes = new ArrayList<>(deleteCount);
     for (int i = 0; i < deleteCount; i++) {
       deletes.add(
-          ofUser
+          isUserFormat
               ? new ReplacedFile(in.readUTF(), in.readLong(), in.readLong(), in.readLong())
               : new ReplacedFile(in.readUTF()));
     }

@@ -18,8 +18,8 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * The files that readers must ignore, according to the commit records at one moment. A file that a write hides is hidden in
- * every table that reads the file's directory. Immutable.
+ * The files that readers must ignore, according to the commit records at one moment. A file that a
+ * write hides is hidden in every table that reads the file's directory. Immutable.
  */
 public final class PendingCommits {
   public static final PendingCommits NONE =
@@ -95,8 +95,8 @@ public final class PendingCommits {
   }
 
   /**
-   * Returns whether a replaced file is in the directory of a partition that the write itself
-   * adds. Nobody could read such a file before. The partition is added before its new files become
+   * Returns whether a replaced file is in the directory of a partition that the write itself adds.
+   * Nobody could read such a file before. The partition is added before its new files become
    * visible, so its old files must be hidden already then.
    */
   private static boolean isInNewPartition(TableChange change, ReplacedFile file) {
@@ -138,7 +138,8 @@ public final class PendingCommits {
   }
 
   /**
-   * Returns whether {@link #version} is the same in a later view, for the table at each of the given locations.
+   * Returns whether {@link #version} is the same in a later view, for the table at each of the
+   * given locations.
    */
   public boolean isUnchangedIn(
       PendingCommits later, TableName table, Collection<String> locations) {

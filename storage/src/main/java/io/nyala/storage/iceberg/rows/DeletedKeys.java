@@ -11,10 +11,13 @@ import java.util.Arrays;
  * afterwards it does not change and all threads may read it.
  */
 final class DeletedKeys implements DeletedRowsCache.Deletes {
-  /** The encoded keys, starting at index 1. Each key is a header (hash in the high 32 bits, length in the low 32 bits), followed by the key's words. */
+  /**
+   * The encoded keys, starting at index 1. Each key is a header (hash in the high 32 bits, length
+   * in the low 32 bits), followed by the key's words.
+   */
   private long[] words = new long[64];
 
-  private int used = 1;
+  private int usedWords = 1;
 
   /** Positions of headers in {@link #words}; 0 is a free slot. At most half are taken. */
   private int[] slots = new int[16];
@@ -27,18 +30,18 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
     EncodedKey key = new EncodedKey();
     for (int row = 0; row < batch.size(); row++) {
       key.set(columns, row);
-      int slot = slot(key);
+      int slot = findSlot(key);
       if (slots[slot] == 0) {
-        int end = Math.addExact(used, key.length() + 1);
+        int end = Math.addExact(usedWords, key.length() + 1);
         if (end > words.length) {
           int larger = Math.addExact(end, end / 2);
           memory.set(bytes() + (long) Long.BYTES * larger);
           words = Arrays.copyOf(words, larger);
         }
-        words[used] = header(key);
-        System.arraycopy(key.words(), 0, words, used + 1, key.length());
-        slots[slot] = used;
-        used = end;
+        words[usedWords] = header(key);
+        System.arraycopy(key.words(), 0, words, usedWords + 1, key.length());
+        slots[slot] = usedWords;
+        usedWords = end;
         if (++count > slots.length / 2) {
           memory.set(bytes() + 2L * Integer.BYTES * slots.length);
           grow();
@@ -49,13 +52,13 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
   }
 
   boolean contains(EncodedKey key) {
-    return slots[slot(key)] != 0;
+    return slots[findSlot(key)] != 0;
   }
 
   /** Returns the slot that has the key, or else the free slot where it belongs. */
-  private int slot(EncodedKey key) {
+  private int findSlot(EncodedKey key) {
     long header = header(key);
-    int slot = home(key.hash(), slots.length);
+    int slot = initialSlot(key.hash(), slots.length);
     for (int at = slots[slot]; at != 0; at = slots[slot]) {
       if (words[at] == header
           && Arrays.equals(words, at + 1, at + 1 + key.length(), key.words(), 0, key.length())) {
@@ -70,7 +73,8 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
     return ((long) key.hash() << Integer.SIZE) | key.length();
   }
 
-  /** Returns the first slot to probe: the top log2(size) bits of the hash. */ private static int home(int hash, int size) {
+  /** Returns the first slot to probe: the top log2(size) bits of the hash. */
+  private static int initialSlot(int hash, int size) {
     return hash >>> (Integer.numberOfLeadingZeros(size) + 1);
   }
 
@@ -78,7 +82,7 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
     int[] larger = new int[Math.multiplyExact(slots.length, 2)];
     for (int at : slots) {
       if (at != 0) {
-        int slot = home((int) (words[at] >>> Integer.SIZE), larger.length);
+        int slot = initialSlot((int) (words[at] >>> Integer.SIZE), larger.length);
         while (larger[slot] != 0) {
           slot = (slot + 1) & (larger.length - 1);
         }

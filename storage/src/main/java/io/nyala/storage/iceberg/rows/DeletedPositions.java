@@ -16,7 +16,7 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
   private static final long[] NO_ROWS = {};
 
   /** Fixed heap overhead for each data file: map entry, String object and array header. */
-  private static final long FILE_BYTES = 256;
+  private static final long FILE_OVERHEAD_BYTES = 256;
 
   private final Map<String, long[]> rows;
   private final long bytes;
@@ -41,7 +41,7 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
     private final MemoryContext memory;
     private final Map<String, Rows> files = new HashMap<>();
     private byte[] lastPath = new byte[0];
-    private Rows last = new Rows();
+    private Rows currentFile = new Rows();
 
     private static final class Rows {
       private long[] numbers = NO_ROWS;
@@ -54,25 +54,28 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
 
     /** Chooses the data file of the following rows. */
     void begin(String path) {
-      Rows known = files.get(path);
-      if (known == null) {
-        memory.reserve(FILE_BYTES + 2L * path.length());
-        known = new Rows();
-        files.put(path, known);
+      Rows fileRows = files.get(path);
+      if (fileRows == null) {
+        memory.reserve(FILE_OVERHEAD_BYTES + 2L * path.length());
+        fileRows = new Rows();
+        files.put(path, fileRows);
       }
-      last = known;
+      currentFile = fileRows;
     }
 
     void add(long row) {
-      if (last.count == last.numbers.length) {
-        int larger = Math.max(16, Math.multiplyExact(last.count, 2));
-        memory.reserve((long) Long.BYTES * (larger - last.count));
-        last.numbers = Arrays.copyOf(last.numbers, larger);
+      if (currentFile.count == currentFile.numbers.length) {
+        int larger = Math.max(16, Math.multiplyExact(currentFile.count, 2));
+        memory.reserve((long) Long.BYTES * (larger - currentFile.count));
+        currentFile.numbers = Arrays.copyOf(currentFile.numbers, larger);
       }
-      last.numbers[last.count++] = row;
+      currentFile.numbers[currentFile.count++] = row;
     }
 
-    /** Adds a batch of a position delete file. Its columns are the data file's path and the row position. */
+    /**
+     * Adds a batch of a position delete file. Its columns are the data file's path and the row
+     * position.
+     */
     void add(VectorBatch batch) {
       RowColumn paths = RowColumn.of(batch.column(0));
       RowColumn positions = RowColumn.of(batch.column(1));
@@ -100,7 +103,8 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
         file.getValue().numbers = NO_ROWS;
         Arrays.sort(numbers);
         sorted.put(file.getKey(), numbers);
-        bytes += FILE_BYTES + 2L * file.getKey().length() + (long) Long.BYTES * numbers.length;
+        bytes +=
+            FILE_OVERHEAD_BYTES + 2L * file.getKey().length() + (long) Long.BYTES * numbers.length;
       }
       memory.set(bytes);
       return new DeletedPositions(sorted, bytes);

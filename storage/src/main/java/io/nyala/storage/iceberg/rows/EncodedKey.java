@@ -23,7 +23,10 @@ final class EncodedKey {
   /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
-  /** Escape word. NULL is encoded as ESCAPE, 0. A value whose first word equals ESCAPE is encoded as ESCAPE, 1. */
+  /**
+   * Escape word. NULL is encoded as ESCAPE, 0. A value whose first word equals ESCAPE is encoded as
+   * ESCAPE, 1.
+   */
   private static final long ESCAPE = Long.MIN_VALUE + 1;
 
   private long[] words = new long[16];

@@ -16,7 +16,10 @@ import java.util.function.UnaryOperator;
 final class NestedVectors {
   private NestedVectors() {}
 
-  /** Applies one change to each field, to the elements, or to keys and values. A lazy vector is not loaded. */
+  /**
+   * Applies one change to each field, to the elements, or to keys and values. A lazy vector is not
+   * loaded.
+   */
   static Vector changeParts(Vector vector, List<UnaryOperator<Vector>> changes) {
     if (vector instanceof LazyVector lazy) {
       return new LazyVector(lazy.size(), lazy.kind(), () -> changeParts(lazy.load(), changes));

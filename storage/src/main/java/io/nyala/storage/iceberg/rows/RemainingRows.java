@@ -10,7 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies Iceberg's position and equality deletes to the rows of one data file. An input batch contains the scan's columns, then the key columns of each {@link KeyGroup}, and then the row positions if there are position deletes. Used by one thread at a time.
+ * Applies Iceberg's position and equality deletes to the rows of one data file. An input batch
+ * contains the scan's columns, then the key columns of each {@link KeyGroup}, and then the row
+ * positions if there are position deletes. Used by one thread at a time.
  */
 final class RemainingRows implements BatchFilter {
   /** The equality deletes that have the same key columns. */
@@ -20,7 +22,9 @@ final class RemainingRows implements BatchFilter {
   private final List<KeyGroup> groups;
   private final EncodedKey key = new EncodedKey();
 
-  /** Creates the filter for one data file. @param positions for each delete file the numbers of the deleted rows, in ascending order
+  /**
+   * Creates the filter for one data file. @param positions for each delete file the numbers of the
+   * deleted rows, in ascending order
    */
   RemainingRows(List<long[]> positions, List<KeyGroup> groups) {
     this.positions = positions;

@@ -160,7 +160,10 @@ final class Hive3Client extends ThriftHiveMetastore.Client {
     }
   }
 
-  /** Creates a table. With Hive 3.1 the request's processor capabilities are omitted, because it does not support them. */
+  /**
+   * Creates a table. With Hive 3.1 the request's processor capabilities are omitted, because it
+   * does not support them.
+   */
   @Override
   public void create_table_req(CreateTableRequest request) throws TException {
     boolean unused =
@@ -176,7 +179,10 @@ final class Hive3Client extends ThriftHiveMetastore.Client {
             });
   }
 
-  /** Alters a table. With Hive 3.1 the write id is omitted, because it does not store one with statistics. */
+  /**
+   * Alters a table. With Hive 3.1 the write id is omitted, because it does not store one with
+   * statistics.
+   */
   @Override
   public AlterTableResponse alter_table_req(AlterTableRequest request) throws TException {
     return callWithFallback(
@@ -208,7 +214,10 @@ final class Hive3Client extends ThriftHiveMetastore.Client {
         });
   }
 
-  /** Returns the open transactions. Hive 3.1 has no transaction types, so its result also includes read-only transactions. */
+  /**
+   * Returns the open transactions. Hive 3.1 has no transaction types, so its result also includes
+   * read-only transactions.
+   */
   @Override
   public GetOpenTxnsResponse get_open_txns_req(GetOpenTxnsRequest request) throws TException {
     return callWithFallback(

@@ -140,13 +140,13 @@ public final class MetastoreClient implements AutoCloseable {
           return result;
         } catch (TTransportException e) {
           discard(connection);
-          boolean again = (repeatable || !sent) && System.nanoTime() < deadline && !closed;
+          boolean shouldRetry = (repeatable || !sent) && System.nanoTime() < deadline && !closed;
           LOG.warn(
               "Metastore connection failed during {}{}: {}",
               what,
-              again ? ", trying again" : "",
+              shouldRetry ? ", trying again" : "",
               HdfsAccess.firstLine(e));
-          if (!again) {
+          if (!shouldRetry) {
             throw unreachableError(what, sent && !repeatable, e);
           }
           pause = pause(what, pause);

@@ -54,7 +54,7 @@ final class MetastoreLimits {
     if (value instanceof Collection<?> values) {
       values.forEach(MetastoreLimits::checkValue);
     } else if (value instanceof TBase<?, ?> struct) {
-      checkTexts(struct);
+      checkStringLengths(struct);
       checkFields(struct);
     }
   }
@@ -66,7 +66,7 @@ final class MetastoreLimits {
     }
   }
 
-  private static void checkTexts(TBase<?, ?> struct) {
+  private static void checkStringLengths(TBase<?, ?> struct) {
     if (struct instanceof Database database) {
       requireLength("name of the database", database.getName(), MAX_SHORT_NAME);
       requireLength("comment of the database", database.getDescription(), MAX_TEXT_LENGTH);

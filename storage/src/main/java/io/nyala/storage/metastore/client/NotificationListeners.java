@@ -9,7 +9,8 @@ import org.apache.thrift.TException;
 import org.apache.thrift.transport.TTransportException;
 
 /**
- * Asks every metastore server whether it writes the notification log. The check is needed because a server without the listener responds to event requests as if nothing had changed ({@code
+ * Asks every metastore server whether it writes the notification log. The check is needed because a
+ * server without the listener responds to event requests as if nothing had changed ({@code
  * ObjectStore.getCurrentNotificationEventId} returns 0 for a log that nobody writes), and Apache
  * Hive configures no listener by default. Keeps one connection to each server. Used by one thread,
  * except for {@link #close}.
@@ -17,8 +18,8 @@ import org.apache.thrift.transport.TTransportException;
 public final class NotificationListeners implements AutoCloseable {
   /**
    * The key of the transactional listeners, which write an event together with the change.
-   * Listeners of {@code metastore.event.listeners} are not sufficient: they write after the change, or
-   * never.
+   * Listeners of {@code metastore.event.listeners} are not sufficient: they write after the change,
+   * or never.
    */
   private static final String LISTENERS_KEY = "hive.metastore.transactional.event.listeners";
 
@@ -60,14 +61,14 @@ public final class NotificationListeners implements AutoCloseable {
   }
 
   private String fetchListeners(MetastoreAddress.Server server) throws TException {
-    MetastoreConnection known = connections.remove(server);
-    if (known != null) {
+    MetastoreConnection openConnection = connections.remove(server);
+    if (openConnection != null) {
       try {
-        return fetchListeners(server, known);
+        return fetchListeners(server, openConnection);
       } catch (TTransportException e) {
         // a broken connection may only mean that the server was restarted, so a new connection is
         // tried
-        known.close();
+        openConnection.close();
       }
     }
     return fetchListeners(server, MetastoreConnection.open(address, server, timeoutMillis));

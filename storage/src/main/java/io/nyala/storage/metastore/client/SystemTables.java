@@ -79,7 +79,7 @@ public final class SystemTables {
 
   /** Registers a table. */
   public void add(String name, String comment, List<Column> columns, Rows rows) {
-    Optional<Rows.InFiles> written =
+    Optional<Rows.InFiles> fileRows =
         rows instanceof Rows.InFiles files ? Optional.of(files) : Optional.empty();
     Table table =
         MetastoreObjects.toMetastoreTable(
@@ -87,10 +87,10 @@ public final class SystemTables {
                 new TableName(SystemDatabase.NAME, name),
                 true,
                 OWNER,
-                written.map(Rows.InFiles::location),
+                fileRows.map(Rows.InFiles::location),
                 FileFormat.JSONFILE.with(Map.of()),
                 columns,
-                written.map(files -> List.of(files.partitionColumn())).orElse(List.of()),
+                fileRows.map(files -> List.of(files.partitionColumn())).orElse(List.of()),
                 Optional.empty(),
                 Optional.empty(),
                 Map.of()),
@@ -110,8 +110,8 @@ public final class SystemTables {
 
   /** Returns the current rows, or empty if the table's rows are not in this process. */
   public Optional<List<String>> lines(TableName name) {
-    return keeps(name) && requireTable(name.table()).rows() instanceof Rows.InMemory known
-        ? Optional.of(known.lines().get())
+    return keeps(name) && requireTable(name.table()).rows() instanceof Rows.InMemory inMemory
+        ? Optional.of(inMemory.lines().get())
         : Optional.empty();
   }
 
@@ -133,12 +133,12 @@ public final class SystemTables {
   public List<TableSummary> summaries() {
     List<TableSummary> summaries = new ArrayList<>();
     tables.forEach(
-        (name, kept) ->
+        (name, registered) ->
             summaries.add(
                 new TableSummary(
                     new TableName(SystemDatabase.NAME, name),
                     TableKind.EXTERNAL_TABLE,
-                    kept.table().getParameters().get("comment"),
+                    registered.table().getParameters().get("comment"),
                     "")));
     return summaries;
   }
@@ -158,13 +158,14 @@ public final class SystemTables {
 
   /** Answers the metastore calls that reading a table needs. Any other call is refused. */
   private Object handleCall(String method, Object @Nullable [] arguments) {
-    Object[] given = requireNonNull(arguments, method);
+    Object[] callArguments = requireNonNull(arguments, method);
     return switch (method) {
       case "get_table_req" ->
           new GetTableResult(
-              requireTable(((GetTableRequest) given[0]).getTblName()).table().deepCopy());
-      case "get_partition_names" -> partitionNames(requireTable((String) given[1]));
-      case "get_partitions_by_names_req" -> partitions((GetPartitionsByNamesRequest) given[0]);
+              requireTable(((GetTableRequest) callArguments[0]).getTblName()).table().deepCopy());
+      case "get_partition_names" -> partitionNames(requireTable((String) callArguments[1]));
+      case "get_partitions_by_names_req" ->
+          partitions((GetPartitionsByNamesRequest) callArguments[0]);
       case "get_table_statistics_req" -> new TableStatsResult(List.of());
       case "get_aggr_stats_for" -> new AggrStats(List.of(), 0);
       case "get_partitions_statistics_req" -> new PartitionsStatsResult(new HashMap<>());
@@ -177,8 +178,8 @@ public final class SystemTables {
     };
   }
 
-  private static List<String> partitionNames(RegisteredTable kept) {
-    return kept.rows() instanceof Rows.InFiles files
+  private static List<String> partitionNames(RegisteredTable registered) {
+    return registered.rows() instanceof Rows.InFiles files
         ? files.partitions().get().stream()
             .map(value -> PartitionNames.name(key(files), List.of(value)))
             .toList()
@@ -189,16 +190,16 @@ public final class SystemTables {
     return List.of(files.partitionColumn().name());
   }
 
-  private GetPartitionsByNamesResult partitions(GetPartitionsByNamesRequest wanted) {
-    RegisteredTable kept = requireTable(wanted.getTbl_name());
+  private GetPartitionsByNamesResult partitions(GetPartitionsByNamesRequest request) {
+    RegisteredTable registered = requireTable(request.getTbl_name());
     List<Partition> found = new ArrayList<>();
-    for (String name : wanted.getNames()) {
+    for (String name : request.getNames()) {
       Partition partition = new Partition();
       partition.setDbName(SystemDatabase.NAME);
-      partition.setTableName(wanted.getTbl_name());
+      partition.setTableName(request.getTbl_name());
       partition.setValues(List.of(name.substring(name.indexOf('=') + 1)));
-      partition.setSd(kept.table().getSd().deepCopy());
-      partition.getSd().setLocation(kept.table().getSd().getLocation() + "/" + name);
+      partition.setSd(registered.table().getSd().deepCopy());
+      partition.getSd().setLocation(registered.table().getSd().getLocation() + "/" + name);
       partition.setParameters(new HashMap<>());
       found.add(partition);
     }

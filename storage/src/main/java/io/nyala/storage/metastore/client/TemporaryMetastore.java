@@ -97,10 +97,7 @@ public final class TemporaryMetastore {
     return new Object[0];
   }
 
-  /**
-   * Generates an internal name for a new table. The table part is the name that
-   * users see.
-   */
+  /** Generates an internal name for a new table. The table part is the name that users see. */
   public TableName newName(String table) {
     byte[] token = new byte[16];
     random.nextBytes(token);
@@ -159,31 +156,31 @@ public final class TemporaryMetastore {
     };
   }
 
-  private static boolean replace(TemporaryTable kept, Table altered) {
-    kept.table = altered.deepCopy();
+  private static boolean replace(TemporaryTable temporaryTable, Table altered) {
+    temporaryTable.table = altered.deepCopy();
     return true;
   }
 
-  private static boolean alter(TemporaryTable kept, List<?> partitions) {
+  private static boolean alter(TemporaryTable temporaryTable, List<?> partitions) {
     for (Object partition : partitions) {
-      kept.partitions.put(
-          partitionName(kept, (Partition) partition), ((Partition) partition).deepCopy());
+      temporaryTable.partitions.put(
+          partitionName(temporaryTable, (Partition) partition), ((Partition) partition).deepCopy());
     }
     return true;
   }
 
   private boolean storeStatistics(ColumnStatistics computed) throws TException {
-    TemporaryTable kept = requireTable(computed.getStatsDesc().getDbName());
-    computed.getStatsObj().forEach(one -> kept.statistics.put(one.getColName(), one));
+    TemporaryTable temporaryTable = requireTable(computed.getStatsDesc().getDbName());
+    computed.getStatsObj().forEach(one -> temporaryTable.statistics.put(one.getColName(), one));
     return true;
   }
 
   private TemporaryTable requireTable(String database) throws NoSuchObjectException {
-    TemporaryTable kept = tables.get(database);
-    if (kept == null) {
+    TemporaryTable temporaryTable = tables.get(database);
+    if (temporaryTable == null) {
       throw new NoSuchObjectException("the temporary table was dropped");
     }
-    return kept;
+    return temporaryTable;
   }
 
   private boolean create(Table table) throws AlreadyExistsException {
@@ -224,12 +221,12 @@ public final class TemporaryMetastore {
         partition.getValues());
   }
 
-  private GetPartitionsByNamesResult partitions(GetPartitionsByNamesRequest wanted)
+  private GetPartitionsByNamesResult partitions(GetPartitionsByNamesRequest request)
       throws TException {
-    TemporaryTable kept = requireTable(wanted.getDb_name());
+    TemporaryTable temporaryTable = requireTable(request.getDb_name());
     List<Partition> found = new ArrayList<>();
-    for (String name : wanted.getNames()) {
-      Partition partition = kept.partitions.get(name);
+    for (String name : request.getNames()) {
+      Partition partition = temporaryTable.partitions.get(name);
       if (partition != null) {
         found.add(partition.deepCopy());
       }
@@ -238,37 +235,41 @@ public final class TemporaryMetastore {
   }
 
   private AddPartitionsResult add(AddPartitionsRequest request) throws TException {
-    TemporaryTable kept = requireTable(request.getDbName());
+    TemporaryTable temporaryTable = requireTable(request.getDbName());
     for (Partition partition : request.getParts()) {
-      if (!request.isIfNotExists() && kept.partitions.containsKey(partitionName(kept, partition))) {
+      if (!request.isIfNotExists()
+          && temporaryTable.partitions.containsKey(partitionName(temporaryTable, partition))) {
         throw new AlreadyExistsException(
-            "Partition already exists: " + partitionName(kept, partition));
+            "Partition already exists: " + partitionName(temporaryTable, partition));
       }
     }
     request
         .getParts()
-        .forEach(one -> kept.partitions.putIfAbsent(partitionName(kept, one), one.deepCopy()));
+        .forEach(
+            one ->
+                temporaryTable.partitions.putIfAbsent(
+                    partitionName(temporaryTable, one), one.deepCopy()));
     return new AddPartitionsResult();
   }
 
   private DropPartitionsResult drop(DropPartitionsRequest request) throws TException {
-    TemporaryTable kept = requireTable(request.getDbName());
+    TemporaryTable temporaryTable = requireTable(request.getDbName());
     for (String name : request.getParts().getNames()) {
-      Partition dropped = kept.partitions.remove(name);
-      if (dropped != null && ownsDirectory(kept)) {
-        directories.delete(dropped.getSd().getLocation(), kept.creator);
+      Partition dropped = temporaryTable.partitions.remove(name);
+      if (dropped != null && ownsDirectory(temporaryTable)) {
+        directories.delete(dropped.getSd().getLocation(), temporaryTable.creator);
       }
     }
     return new DropPartitionsResult();
   }
 
-  private TableStatsResult statistics(TableStatsRequest wanted) throws TException {
-    TemporaryTable kept = requireTable(wanted.getDbName());
+  private TableStatsResult statistics(TableStatsRequest request) throws TException {
+    TemporaryTable temporaryTable = requireTable(request.getDbName());
     List<ColumnStatisticsObj> found = new ArrayList<>();
-    for (String column : wanted.getColNames()) {
-      ColumnStatisticsObj known = kept.statistics.get(column);
-      if (known != null) {
-        found.add(known);
+    for (String column : request.getColNames()) {
+      ColumnStatisticsObj columnStatistics = temporaryTable.statistics.get(column);
+      if (columnStatistics != null) {
+        found.add(columnStatistics);
       }
     }
     return new TableStatsResult(found);
@@ -276,18 +277,19 @@ public final class TemporaryMetastore {
 
   /** Adds a constraint. A constraint without a name gets a generated one. */
   public synchronized void addConstraint(TableName table, Constraint constraint) {
-    TemporaryTable kept = tables.get(table.database());
-    if (kept != null) {
-      kept.constraints.add(
+    TemporaryTable temporaryTable = tables.get(table.database());
+    if (temporaryTable != null) {
+      temporaryTable.constraints.add(
           constraint.name().isEmpty()
-              ? constraint.named(constraint.kind() + "_" + kept.constraints.size())
+              ? constraint.named(constraint.kind() + "_" + temporaryTable.constraints.size())
               : constraint);
     }
   }
 
   public synchronized void dropConstraint(TableName table, String name) {
-    TemporaryTable kept = tables.get(table.database());
-    if (kept == null || !kept.constraints.removeIf(one -> one.name().equals(name))) {
+    TemporaryTable temporaryTable = tables.get(table.database());
+    if (temporaryTable == null
+        || !temporaryTable.constraints.removeIf(one -> one.name().equals(name))) {
       throw MetastoreErrors.translate(
           "drop constraint",
           new NoSuchObjectException("The constraint: " + name + " does not exist"));
@@ -295,8 +297,8 @@ public final class TemporaryMetastore {
   }
 
   public synchronized List<Constraint> constraints(TableName table) {
-    TemporaryTable kept = tables.get(table.database());
-    return kept == null ? List.of() : List.copyOf(kept.constraints);
+    TemporaryTable temporaryTable = tables.get(table.database());
+    return temporaryTable == null ? List.of() : List.copyOf(temporaryTable.constraints);
   }
 
   /**
@@ -305,6 +307,8 @@ public final class TemporaryMetastore {
    */
   public synchronized void sweep() {
     directories.sweep(
-        tables.values().stream().map(kept -> kept.table.getSd().getLocation()).toList());
+        tables.values().stream()
+            .map(temporaryTable -> temporaryTable.table.getSd().getLocation())
+            .toList());
   }
 }

@@ -84,7 +84,9 @@ public final class DatabaseEditor {
         info.location().isEmpty() ? files.defaultLocation(info.name()) : info.location();
     boolean unused =
         files.withNewDirectories(
-            Stream.of(location, info.managedLocation()).filter(place -> !place.isEmpty()).toList(),
+            Stream.of(location, info.managedLocation())
+                .filter(directory -> !directory.isEmpty())
+                .toList(),
             () -> store(info, location));
   }
 
@@ -119,8 +121,8 @@ public final class DatabaseEditor {
    */
   public void drop(String name, boolean cascade) {
     Optional<DatabaseInfo> database = catalog.database(name);
-    boolean here = !files.isManagedByMetastore();
-    if (here && cascade) {
+    boolean handlesFilesItself = !files.isManagedByMetastore();
+    if (handlesFilesItself && cascade) {
       dropTables(name);
     } else if (cascade) {
       dropManagedTables(name);
@@ -128,11 +130,11 @@ public final class DatabaseEditor {
     client.change(
         "drop database " + name,
         c -> {
-          c.drop_database(name, !here, cascade);
+          c.drop_database(name, !handlesFilesItself, cascade);
           return true;
         });
     catalog.invalidateAll();
-    if (here) {
+    if (handlesFilesItself) {
       boolean unused =
           database.isPresent() && files.removeIfEmpty(new Path(database.get().location()));
     }

@@ -95,13 +95,13 @@ public final class EstimateWriter {
   /**
    * Removes the accuracy mark.
    *
-   * @param figures whether to also store row counts, file counts and sizes
+   * @param storeCounts whether to also store row counts, file counts and sizes
    */
   private void alter(
       TableSnapshot table,
       Map<String, Growth> partitions,
       Optional<Author> author,
-      boolean figures) {
+      boolean storeCounts) {
     if (!table.isPartitioned()) {
       Growth growth = partitions.get("");
       StatisticsWriter.runWithRetries(
@@ -109,7 +109,7 @@ public final class EstimateWriter {
           () ->
               catalog.rewriteAlone(
                   table.name(),
-                  () -> alterTable(table.name(), parameterUpdate(growth, figures), author)));
+                  () -> alterTable(table.name(), parameterUpdate(growth, storeCounts), author)));
       return;
     }
     List<String> names = List.copyOf(partitions.keySet());
@@ -123,7 +123,7 @@ public final class EstimateWriter {
             for (Partition partition : catalog.partitionsByNames(table.name(), batch)) {
               Growth growth = partitions.get(PartitionNames.name(keys, partition.getValues()));
               Map<String, String> changed =
-                  parameterUpdate(growth, figures).apply(partition.getParameters());
+                  parameterUpdate(growth, storeCounts).apply(partition.getParameters());
               if (author.isPresent() || !changed.equals(partition.getParameters())) {
                 partition.setParameters(changed);
                 altered.add(partition);
@@ -174,11 +174,11 @@ public final class EstimateWriter {
   }
 
   private static UnaryOperator<Map<String, String>> parameterUpdate(
-      Growth growth, boolean figures) {
+      Growth growth, boolean storeCounts) {
     return stored -> {
       Map<String, String> parameters = stored == null ? new HashMap<>() : new HashMap<>(stored);
       parameters.remove(AccurateStatistics.PARAMETER);
-      if (figures) {
+      if (storeCounts) {
         boolean total = growth.total() || "0".equals(parameters.get(StatisticsStore.FILE_COUNT));
         growth
             .rows()

@@ -20,9 +20,9 @@ import org.apache.hadoop.hive.metastore.api.SourceTable;
 import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
- * Creates and updates materialized views in the metastore. As in Hive, a view is a table of type MATERIALIZED_VIEW with the text
- * of the query and the names of its source tables. Callers have authorized the request.
- * Thread-safe; blocks on the metastore.
+ * Creates and updates materialized views in the metastore. As in Hive, a view is a table of type
+ * MATERIALIZED_VIEW with the text of the query and the names of its source tables. Callers have
+ * authorized the request. Thread-safe; blocks on the metastore.
  */
 public final class MaterializedViewStore {
   /** The transaction list that Hive writes for source tables without transactions. */
@@ -71,24 +71,25 @@ public final class MaterializedViewStore {
     view.setViewExpandedText(definition.expandedText());
     view.setRewriteEnabled(definition.rewriting());
     view.setCreationMetadata(creationMetadata(created.name(), definition.sources()));
-    boolean done = editor.as(hdfsUser).createWithDirectory(view, ifNotExists);
+    boolean wasCreated = editor.as(hdfsUser).createWithDirectory(view, ifNotExists);
     catalog.invalidate(created.name());
     catalog.materializedViews().invalidate();
-    return done;
+    return wasCreated;
   }
 
   private CreationMetadata creationMetadata(TableName view, List<TableName> names) {
-    Set<String> used = new HashSet<>();
+    Set<String> sourceNames = new HashSet<>();
     List<SourceTable> sources = new ArrayList<>();
     for (TableName name : names) {
       Table source = catalog.load(name);
       if (source == null) {
         throw HiveErrors.tableNotFound(name);
       }
-      used.add(name.toString());
+      sourceNames.add(name.toString());
       sources.add(new SourceTable(source, 0, 0, 0));
     }
-    CreationMetadata metadata = new CreationMetadata("hive", view.database(), view.table(), used);
+    CreationMetadata metadata =
+        new CreationMetadata("hive", view.database(), view.table(), sourceNames);
     metadata.setSourceTables(sources);
     metadata.setValidTxnList(NO_TRANSACTIONS);
     return metadata;

@@ -44,7 +44,8 @@ public final class StatisticsWriter {
   private static final int PARTITION_BATCH = 500;
 
   /**
-   * Number of column statistics, counted over all partitions, that are stored with one call. The statistics of one column can take 16 KiB.
+   * Number of column statistics, counted over all partitions, that are stored with one call. The
+   * statistics of one column can take 16 KiB.
    */
   private static final int COLUMN_BATCH = 2_000;
 
@@ -95,18 +96,18 @@ public final class StatisticsWriter {
    * Runs a change of a table's parameters, and repeats it if the metastore's database rejects it.
    */
   static void runWithRetries(TableName name, Runnable change) {
-    for (int time = 1; ; time++) {
+    for (int attempt = 1; ; attempt++) {
       try {
         change.run();
         return;
       } catch (NyalaException e) {
-        if (time == MAX_ATTEMPTS || !(e.getCause() instanceof MetaException)) {
+        if (attempt == MAX_ATTEMPTS || !(e.getCause() instanceof MetaException)) {
           throw e;
         }
         // the metastore's database rejects one of two concurrent changes that add the same
         // parameter
         LOG.info("Trying again to store the row count of {}: {}", name, e.getMessage());
-        pause(time);
+        pause(attempt);
       }
     }
   }
@@ -115,9 +116,9 @@ public final class StatisticsWriter {
    * Pauses for a random time before a retry, so that concurrent writers of the same table do not
    * collide again.
    */
-  private static void pause(int time) {
+  private static void pause(int attempt) {
     LockSupport.parkNanos(
-        TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextLong(20L << time)));
+        TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextLong(20L << attempt)));
   }
 
   private void update(TableName name, List<PartitionStatistics> statistics) {
@@ -176,22 +177,23 @@ public final class StatisticsWriter {
 
   private static Map<String, String> withStatistics(
       Map<String, String> parameters, PartitionStatistics statistics) {
-    boolean counted = statistics.rows() >= 0;
-    String figure = Long.toString(counted ? statistics.rows() : statistics.bytes());
-    boolean same =
+    boolean hasRowCount = statistics.rows() >= 0;
+    String figure = Long.toString(hasRowCount ? statistics.rows() : statistics.bytes());
+    boolean isUnchanged =
         !statistics.changed()
             && AccurateStatistics.of(parameters).basic()
             && figure.equals(
-                parameters.get(counted ? StatisticsStore.ROW_COUNT : StatisticsStore.TOTAL_SIZE));
+                parameters.get(
+                    hasRowCount ? StatisticsStore.ROW_COUNT : StatisticsStore.TOTAL_SIZE));
     Map<String, String> result = new HashMap<>(parameters);
     if (statistics.files() >= 0) {
       result.put(StatisticsStore.FILE_COUNT, Long.toString(statistics.files()));
       result.put(StatisticsStore.TOTAL_SIZE, Long.toString(statistics.bytes()));
     }
-    if (counted && !same) {
+    if (hasRowCount && !isUnchanged) {
       result.put(StatisticsStore.ROW_COUNT, figure);
       result.put(StatisticsStore.ACCURATE, "{\"BASIC_STATS\":\"true\"}");
-    } else if (!same) {
+    } else if (!isUnchanged) {
       result.remove(StatisticsStore.ROW_COUNT);
       result.remove(StatisticsStore.ACCURATE);
     }
@@ -255,9 +257,9 @@ public final class StatisticsWriter {
         change ->
             stored.computeIfPresent(
                 change.partition(),
-                (partition, known) -> {
-                  known.keySet().retainAll(change.accurateBefore());
-                  return known;
+                (partition, summaries) -> {
+                  summaries.keySet().retainAll(change.accurateBefore());
+                  return summaries;
                 }));
     return stored;
   }
@@ -293,10 +295,12 @@ public final class StatisticsWriter {
   }
 
   /**
-   * Stores the statistics of several partitions with one call, which is about ten times faster than one call per partition.
+   * Stores the statistics of several partitions with one call, which is about ten times faster than
+   * one call per partition.
    *
-   * @return false if the metastore rejects the call. For this call the metastore bypasses its object store and
-   *     writes to its database directly, which the database or an event listener may not support
+   * @return false if the metastore rejects the call. For this call the metastore bypasses its
+   *     object store and writes to its database directly, which the database or an event listener
+   *     may not support
    */
   private boolean storeTogether(TableName table, List<ColumnStatistics> statistics) {
     SetPartitionsStatsRequest request = new SetPartitionsStatsRequest(statistics);

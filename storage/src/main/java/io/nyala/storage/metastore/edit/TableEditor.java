@@ -87,7 +87,8 @@ public final class TableEditor {
   }
 
   /**
-   * Adds column tags to the table's current parameters. Tags that other statements added concurrently are kept.
+   * Adds column tags to the table's current parameters. Tags that other statements added
+   * concurrently are kept.
    *
    * @param tags by column; if empty, nothing happens
    */
@@ -123,8 +124,8 @@ public final class TableEditor {
   }
 
   /**
-   * Sets the table's location. The stored statistics are no longer marked as accurate, as they describe
-   * the rows at the old location.
+   * Sets the table's location. The stored statistics are no longer marked as accurate, as they
+   * describe the rows at the old location.
    */
   public void setLocation(TableName name, String user, String location) {
     alter(
@@ -218,14 +219,15 @@ public final class TableEditor {
    * @param location the table's new location, if it has changed
    */
   public void renameInPlace(TableName from, TableName to, String user, Optional<String> location) {
-    AtomicBoolean moves = new AtomicBoolean();
+    AtomicBoolean hadTranslatedProperty = new AtomicBoolean();
     try {
       alter(
           from,
           user,
           false,
           table -> {
-            moves.set("true".equalsIgnoreCase(table.getParameters().get(CatalogEditor.TRANSLATED)));
+            hadTranslatedProperty.set(
+                "true".equalsIgnoreCase(table.getParameters().get(CatalogEditor.TRANSLATED)));
             table.setDbName(to.database());
             table.setTableName(to.table());
             location.ifPresent(table.getSd()::setLocation);
@@ -237,7 +239,7 @@ public final class TableEditor {
     } finally {
       catalog.invalidate(to);
     }
-    if (moves.get()) {
+    if (hadTranslatedProperty.get()) {
       renameDirectoryWithTable(to, user);
     }
   }
@@ -490,13 +492,13 @@ public final class TableEditor {
   /** Returns a copy of {@code parameters} that records the user and the time of the change. */
   private Map<String, String> withModificationStamp(
       @Nullable Map<String, String> parameters, String user) {
-    Map<String, String> noted = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
+    Map<String, String> stamped = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
     String seconds = Long.toString(clock.instant().getEpochSecond());
     if (!user.isEmpty()) {
-      noted.put("last_modified_by", user);
-      noted.put("last_modified_time", seconds);
+      stamped.put("last_modified_by", user);
+      stamped.put("last_modified_time", seconds);
     }
-    noted.put("transient_lastDdlTime", seconds);
-    return noted;
+    stamped.put("transient_lastDdlTime", seconds);
+    return stamped;
   }
 }

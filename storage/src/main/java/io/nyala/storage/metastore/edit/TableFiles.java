@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and removes the directories of tables and partitions when {@linkplain
  * HdfsAccess#isImpersonating impersonation} is on. Directories are created as the requesting user
- * before the table is registered in the metastore, and removed as the user after the metastore has dropped
- * the table. The metastore, which would act with the service's permissions, therefore never creates or deletes them. Without impersonation the metastore does all of this.
- * Thread-safe; blocks on the NameNode.
+ * before the table is registered in the metastore, and removed as the user after the metastore has
+ * dropped the table. The metastore, which would act with the service's permissions, therefore never
+ * creates or deletes them. Without impersonation the metastore does all of this. Thread-safe;
+ * blocks on the NameNode.
  */
 final class TableFiles {
   private static final Logger LOG = LoggerFactory.getLogger(TableFiles.class);
@@ -74,7 +75,8 @@ final class TableFiles {
   /**
    * Returns the location that the metastore would choose for a database.
    *
-   * @throws NyalaException INVALID_CONFIGURATION if the site files do not configure the warehouse directory
+   * @throws NyalaException INVALID_CONFIGURATION if the site files do not configure the warehouse
+   *     directory
    */
   String defaultLocation(String database) {
     String warehouse =
@@ -107,7 +109,8 @@ final class TableFiles {
 
   /**
    * Returns the location that the metastore would choose for a managed table, as its class
-   * Warehouse does. If the site files do not configure the warehouse, the database's directory is used.
+   * Warehouse does. If the site files do not configure the warehouse, the database's directory is
+   * used.
    */
   String managedLocation(DatabaseInfo database, String table) {
     if (!database.managedLocation().isEmpty()) {
@@ -139,8 +142,8 @@ final class TableFiles {
   }
 
   static boolean isAtOrBelow(Path path, Path directory) {
-    for (Path place = path; place != null; place = place.getParent()) {
-      if (place.equals(directory)) {
+    for (Path ancestor = path; ancestor != null; ancestor = ancestor.getParent()) {
+      if (ancestor.equals(directory)) {
         return true;
       }
     }
@@ -158,15 +161,15 @@ final class TableFiles {
    */
   boolean withNewDirectories(Collection<String> locations, BooleanSupplier change) {
     requireUser();
-    Deque<Path> made = new ArrayDeque<>();
+    Deque<Path> createdDirectories = new ArrayDeque<>();
     boolean done = false;
     try {
-      locations.forEach(location -> createWithParents(hdfs.qualify(location), made));
+      locations.forEach(location -> createWithParents(hdfs.qualify(location), createdDirectories));
       done = change.getAsBoolean();
       return done;
     } finally {
       if (!done) {
-        made.forEach(this::removeIfEmpty);
+        createdDirectories.forEach(this::removeIfEmpty);
       }
     }
   }
@@ -174,13 +177,13 @@ final class TableFiles {
   /**
    * Creates a directory and its missing parents.
    *
-   * @param made receives the new directories, each before its parent
+   * @param createdDirectories receives the new directories, each before its parent
    */
-  private void createWithParents(Path directory, Deque<Path> made) {
+  private void createWithParents(Path directory, Deque<Path> createdDirectories) {
     if (directory.getParent() != null && hdfs.statusOrNull(directory) == null) {
-      createWithParents(directory.getParent(), made);
+      createWithParents(directory.getParent(), createdDirectories);
       hdfs.createDirectory(directory);
-      made.push(directory);
+      createdDirectories.push(directory);
     }
   }
 
@@ -231,7 +234,8 @@ final class TableFiles {
   }
 
   /**
-   * Checks that the user may remove the given directories. Directories that do not exist are ignored.
+   * Checks that the user may remove the given directories. Directories that do not exist are
+   * ignored.
    *
    * @throws NyalaException ACCESS_DENIED
    */
@@ -240,7 +244,7 @@ final class TableFiles {
       return;
     }
     requireUser();
-    HdfsPermissionCheck rights = new HdfsPermissionCheck(hdfs);
+    HdfsPermissionCheck permissions = new HdfsPermissionCheck(hdfs);
     Map<Path, List<String>> byParent = new HashMap<>();
     for (String location : locations) {
       Path directory = hdfs.qualify(location);
@@ -250,28 +254,32 @@ final class TableFiles {
             .add(directory.getName());
       }
     }
-    byParent.forEach(rights::requireRemovable);
+    byParent.forEach(permissions::requireRemovable);
   }
 
   /**
    * Removes directories whose table or partition was dropped. Directories that HDFS does not let
    * the user remove stay, as in Hive.
    *
-   * @param within a directory below which empty parents are removed too; empty to remove no parents
-   * @param left receives the directories that must be removed later
+   * @param tableLocation a directory below which empty parents are removed too; empty to remove no
+   *     parents
+   * @param deferDeletion receives the directories that must be removed later
    */
   void remove(
-      List<String> locations, boolean purge, String within, Consumer<HiddenDirectory> left) {
+      List<String> locations,
+      boolean purge,
+      String tableLocation,
+      Consumer<HiddenDirectory> deferDeletion) {
     for (String location : locations) {
       Path directory = hdfs.qualify(location);
       try {
-        hdfs.discard(directory, purge).ifPresent(left);
+        hdfs.discard(directory, purge).ifPresent(deferDeletion);
       } catch (NyalaException e) {
         LOG.warn("Cannot delete directory {} completely: {}", directory, e.getMessage());
         continue;
       }
-      if (!within.isEmpty()) {
-        Path table = hdfs.qualify(within);
+      if (!tableLocation.isEmpty()) {
+        Path table = hdfs.qualify(tableLocation);
         Path parent = directory.getParent();
         while (parent != null && !parent.equals(table) && isAtOrBelow(parent, table)) {
           parent = removeIfEmpty(parent) ? parent.getParent() : null;

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Rejects incompatible column type changes for RC files with LazyBinaryColumnarSerDe. These files do not record their
- * types, so a column that is read with another type gives wrong values, often without an error.
+ * Rejects incompatible column type changes for RC files with LazyBinaryColumnarSerDe. These files
+ * do not record their types, so a column that is read with another type gives wrong values, often
+ * without an error.
  */
 public final class BinaryColumnTypes {
   /**
@@ -68,12 +69,16 @@ public final class BinaryColumnTypes {
     }
   }
 
-  /** Returns a partition's format with a mark for each column whose type in the table is incompatible with its type in the partition. */
-  static StorageFormat markChanged(StorageFormat format, List<Column> own, List<Column> table) {
+  /**
+   * Returns a partition's format with a mark for each column whose type in the table is
+   * incompatible with its type in the partition.
+   */
+  static StorageFormat markChanged(
+      StorageFormat format, List<Column> partitionColumns, List<Column> table) {
     Map<String, String> marks = new HashMap<>();
-    for (int i = 0; i < Math.min(own.size(), table.size()); i++) {
-      if (!isReadable(own.get(i).type(), table.get(i).type())) {
-        marks.put(CHANGED_COLUMN_PREFIX + i, own.get(i).type().hiveName());
+    for (int i = 0; i < Math.min(partitionColumns.size(), table.size()); i++) {
+      if (!isReadable(partitionColumns.get(i).type(), table.get(i).type())) {
+        marks.put(CHANGED_COLUMN_PREFIX + i, partitionColumns.get(i).type().hiveName());
       }
     }
     return format.withTableParameters(marks);

@@ -112,7 +112,8 @@ public enum FileFormat {
   }
 
   /**
-   * Returns whether the format has a STORED AS keyword. The other formats are selected with ROW FORMAT SERDE.
+   * Returns whether the format has a STORED AS keyword. The other formats are selected with ROW
+   * FORMAT SERDE.
    */
   private boolean hasKeyword() {
     return switch (this) {

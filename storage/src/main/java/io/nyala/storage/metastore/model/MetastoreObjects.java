@@ -165,8 +165,8 @@ public final class MetastoreObjects {
     }
     StorageFormat storage = StorageFormats.of(partition.getSd(), table.parameters());
     if (BinaryColumnTypes.isBinaryColumnar(storage)) {
-      List<Column> own = columns(partition.getSd().getCols(), false);
-      storage = BinaryColumnTypes.markChanged(storage, own, table.columns());
+      List<Column> partitionColumns = columns(partition.getSd().getCols(), false);
+      storage = BinaryColumnTypes.markChanged(storage, partitionColumns, table.columns());
     }
     return new PartitionSnapshot(
         PartitionNames.name(keys, partition.getValues()),
@@ -177,7 +177,8 @@ public final class MetastoreObjects {
   }
 
   /**
-   * Returns the partition's parameters, plus the marker {@code BUCKETS_ALTERED} if its bucketing differs from the table's current bucketing.
+   * Returns the partition's parameters, plus the marker {@code BUCKETS_ALTERED} if its bucketing
+   * differs from the table's current bucketing.
    */
   private static Map<String, String> parameters(TableSnapshot table, Partition partition) {
     Map<String, String> parameters =

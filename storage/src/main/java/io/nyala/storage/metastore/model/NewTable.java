@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * The description of a table to be created.
  *
- * @param external whether the statement has the keyword EXTERNAL. Without it Hive 4 creates an external table
- *     too, but deletes its files when it is dropped
+ * @param external whether the statement has the keyword EXTERNAL. Without it Hive 4 creates an
+ *     external table too, but deletes its files when it is dropped
  * @param skew columns and values of SKEWED BY
  * @param location empty for the default location in the database
  */

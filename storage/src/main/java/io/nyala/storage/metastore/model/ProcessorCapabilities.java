@@ -17,7 +17,10 @@ import org.apache.hadoop.hive.metastore.api.Table;
  * obey the access type. Hive 3.1 sets none.
  */
 public final class ProcessorCapabilities {
-  /** The capabilities that Nyala declares. Without them the metastore modifies the table definitions that it returns, or refuses to create tables. */
+  /**
+   * The capabilities that Nyala declares. Without them the metastore modifies the table definitions
+   * that it returns, or refuses to create tables.
+   */
   public static final List<String> ALL =
       List.of(
           "EXTREAD",
@@ -57,8 +60,8 @@ public final class ProcessorCapabilities {
   }
 
   /**
-   * Throws if the table's access type is NONE or {@code insufficient}. Views and materialized views are exempt: their access types describe how Hive maintains them, and
-   * never allow writing.
+   * Throws if the table's access type is NONE or {@code insufficient}. Views and materialized views
+   * are exempt: their access types describe how Hive maintains them, and never allow writing.
    */
   private static void require(Table table, byte insufficient, String verb) {
     boolean view =

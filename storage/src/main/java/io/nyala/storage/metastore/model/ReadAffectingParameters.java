@@ -9,7 +9,8 @@ import java.util.List;
  */
 public final class ReadAffectingParameters {
   /**
-   * Prefixes of these parameters. Every parameter with one of these prefixes is included, even if Hive does not define it.
+   * Prefixes of these parameters. Every parameter with one of these prefixes is included, even if
+   * Hive does not define it.
    */
   private static final List<String> PREFIXES =
       List.of("skip.", "orc.", "parquet.", "avro.", "serialization.", "timestamp.");

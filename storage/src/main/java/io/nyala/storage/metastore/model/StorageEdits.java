@@ -40,9 +40,9 @@ public final class StorageEdits {
 
   public void removeSerdeProperties(List<String> keys) {
     if (serde().getParameters() != null) {
-      Map<String, String> left = new HashMap<>(serde().getParameters());
-      left.keySet().removeAll(keys);
-      serde().setParameters(left);
+      Map<String, String> remaining = new HashMap<>(serde().getParameters());
+      remaining.keySet().removeAll(keys);
+      serde().setParameters(remaining);
     }
   }
 

@@ -85,12 +85,13 @@ public final class StorageFormats {
   }
 
   private static Kind kind(String input, String library, Map<String, String> parameters) {
-    return Transactions.of(parameters) != Transactions.NONE || isForeign(parameters)
+    return Transactions.of(parameters) != Transactions.NONE
+            || hasStorageHandlerOrIsIceberg(parameters)
         ? Kind.UNSUPPORTED
         : kind(input, library);
   }
 
-  private static boolean isForeign(Map<String, String> tableParameters) {
+  private static boolean hasStorageHandlerOrIsIceberg(Map<String, String> tableParameters) {
     return tableParameters.containsKey("storage_handler")
         || "ICEBERG".equalsIgnoreCase(tableParameters.get("table_type"));
   }
@@ -110,7 +111,8 @@ public final class StorageFormats {
   }
 
   /**
-   * Returns the format of the files of a transactional table. The table's own format has the kind UNSUPPORTED, so that no statement writes it as a non-transactional table.
+   * Returns the format of the files of a transactional table. The table's own format has the kind
+   * UNSUPPORTED, so that no statement writes it as a non-transactional table.
    */
   public static StorageFormat readable(StorageFormat transactional) {
     return new StorageFormat(

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The parsed value of Hive's table or partition parameter {@code COLUMN_STATS_ACCURATE}. It lists which stored
- * statistics cover all rows, because nobody changed the rows without updating the statistics.
+ * The parsed value of Hive's table or partition parameter {@code COLUMN_STATS_ACCURATE}. It lists
+ * which stored statistics cover all rows, because nobody changed the rows without updating the
+ * statistics.
  *
  * @param basic whether the row count is accurate
  * @param columns names of the columns whose statistics are accurate
@@ -26,23 +27,26 @@ public record AccurateStatistics(boolean basic, Set<String> columns) {
     columns = Set.copyOf(columns);
   }
 
-  /** Reads the parameter. If it is missing or cannot be parsed, no statistics are considered accurate. */
+  /**
+   * Reads the parameter. If it is missing or cannot be parsed, no statistics are considered
+   * accurate.
+   */
   public static AccurateStatistics of(Map<String, String> parameters) {
     boolean basic = false;
     Set<String> columns = new HashSet<>();
     try (JsonParser in = JSON.createParser(parameters.getOrDefault(PARAMETER, "{}"))) {
       int depth = 0;
-      boolean ofColumns = false;
+      boolean isInColumnSection = false;
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
         if (token == JsonToken.START_OBJECT) {
           depth++;
-          ofColumns = depth == 2 && COLUMN_STATS_FIELD.equals(in.currentName());
+          isInColumnSection = depth == 2 && COLUMN_STATS_FIELD.equals(in.currentName());
         } else if (token == JsonToken.END_OBJECT) {
           depth--;
         } else if (token.isScalarValue() && in.getText().equalsIgnoreCase("true")) {
           if (depth == 1 && BASIC.equals(in.currentName())) {
             basic = true;
-          } else if (depth == 2 && ofColumns) {
+          } else if (depth == 2 && isInColumnSection) {
             columns.add(in.currentName());
           }
         }

@@ -24,10 +24,10 @@ public final class PlannerStatistics {
    * @param rows number of all rows, which may be more than the summary covers; -1 if unknown
    */
   public static ColumnStatistics of(DataType type, ColumnSummary summary, long rows) {
-    double share = rows < 0 || summary.rows() == 0 ? 1 : (double) rows / summary.rows();
+    double scaleFactor = rows < 0 || summary.rows() == 0 ? 1 : (double) rows / summary.rows();
     return new ColumnStatistics(
         summary.distinct() < 0 ? OptionalLong.empty() : OptionalLong.of(summary.distinct()),
-        OptionalLong.of(Math.round(summary.nulls() * share)),
+        OptionalLong.of(Math.round(summary.nulls() * scaleFactor)),
         summary.maxLength() > 0
             ? OptionalDouble.of(summary.averageLength())
             : OptionalDouble.empty(),

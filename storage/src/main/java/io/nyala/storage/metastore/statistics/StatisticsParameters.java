@@ -5,7 +5,8 @@ import java.util.Set;
 
 /**
  * Recognizes table and partition parameters that reveal something about the rows: their number, the
- * size of their files, the least and greatest value of a column. Hive stores only counts and sizes in parameters; Spark, Impala and Iceberg store more details.
+ * size of their files, the least and greatest value of a column. Hive stores only counts and sizes
+ * in parameters; Spark, Impala and Iceberg store more details.
  */
 public final class StatisticsParameters {
   private static final Set<String> NAMES =

@@ -52,8 +52,9 @@ public final class StatisticsStore {
   }
 
   /**
-   * Returns aggregated statistics over the given partitions. The row count and the size are unknown if they are unknown for any partition. A column is included if its statistics cover at least half
-   * of the rows.
+   * Returns aggregated statistics over the given partitions. The row count and the size are unknown
+   * if they are unknown for any partition. A column is included if its statistics cover at least
+   * half of the rows.
    */
   public TableStatistics read(
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {
@@ -63,16 +64,17 @@ public final class StatisticsStore {
       rows = addIfKnown(rows, rowCount(partition.parameters()));
       bytes = addIfKnown(bytes, parseNumber(partition.parameters(), TOTAL_SIZE));
     }
-    Map<String, ColumnStatistics> known = new HashMap<>();
-    long all = rows.orElse(-1);
+    Map<String, ColumnStatistics> columnStatistics = new HashMap<>();
+    long totalRows = rows.orElse(-1);
     Map<String, ColumnSummary> summaries = columns(table, partitions, columns);
     for (Column column : table.columns()) {
       ColumnSummary summary = summaries.get(column.name());
-      if (summary != null && (all < 0 || 2 * summary.rows() >= all)) {
-        known.put(column.name(), PlannerStatistics.of(column.type(), summary, all));
+      if (summary != null && (totalRows < 0 || 2 * summary.rows() >= totalRows)) {
+        columnStatistics.put(
+            column.name(), PlannerStatistics.of(column.type(), summary, totalRows));
       }
     }
-    return new TableStatistics(rows, bytes, known);
+    return new TableStatistics(rows, bytes, columnStatistics);
   }
 
   /**
@@ -123,9 +125,9 @@ public final class StatisticsStore {
     Map<String, Long> rows = new HashMap<>();
     partitions.forEach(p -> rows.put(p.name(), rowCount(p.parameters()).orElse(0)));
     if ((long) partitions.size() * stored.size() > MAX_LOCALLY_MERGED) {
-      long all = rows.values().stream().mapToLong(Long::longValue).sum();
+      long totalRows = rows.values().stream().mapToLong(Long::longValue).sum();
       return HiveColumnStatistics.ofHive(
-          fetchAggregatedStatistics(table, rows.keySet(), stored), all);
+          fetchAggregatedStatistics(table, rows.keySet(), stored), totalRows);
     }
     Map<String, ColumnSummary> merged = new HashMap<>();
     ofPartitions(table, rows, stored)
