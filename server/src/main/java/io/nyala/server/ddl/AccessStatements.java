@@ -57,8 +57,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * GRANT, REVOKE and the statements about roles. The policy admin decides who may change what, and
- * who may see the roles of others. Result columns and error messages match those of Hive.
+ * GRANT, REVOKE and the statements about roles. The policy admin (the service that stores policies
+ * and roles) decides who may change privileges and roles, and who may see the roles of other users.
+ * Result columns and error messages match those of Hive.
  */
 public final class AccessStatements {
   private static final ResultSchema GRANTS_SCHEMA =
@@ -292,7 +293,7 @@ public final class AccessStatements {
 
   /**
    * Refuses to grant or revoke a right on an object if tags in the catalog hide some of its data
-   * from the user. The policy admin makes the same check for policies, but it does not know the
+   * from the user. The policy admin makes the same check for policies, but it has no access to the
    * tags that are stored in the catalog. Administrators are exempt.
    */
   private void requireNoHiddenData(StatementContext context, SecurableObject on) {

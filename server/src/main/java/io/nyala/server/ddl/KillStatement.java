@@ -16,8 +16,8 @@ final class KillStatement {
   private final Supplier<RunningQueries> runningQueries;
 
   /**
-   * @param runningQueries supplies the running queries; available once the coordinator serves
-   *     clients
+   * Creates the handler. @param runningQueries supplies the running queries; available once the
+   * coordinator serves clients
    */
   KillStatement(Supplier<RunningQueries> runningQueries) {
     this.runningQueries = runningQueries;
@@ -30,8 +30,8 @@ final class KillStatement {
             && session.get().identity().user().equals(context.user())
             && session.get().identity().realUser().equals(context.access().identity().realUser());
     if (!own) {
-      // also required if there is no such query, so that other users cannot find out which queries
-      // run
+      // SERVICEADMIN is also required if the query does not exist, so that other users cannot find
+      // out which queries run
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());
     }
     if (session.isEmpty()) {

@@ -26,7 +26,7 @@ final class EmptyDirectoryCheck {
    */
   static void requireFree(StatementContext context, CatalogEditor editor, NewTable table) {
     if (Transactions.of(table.parameters()) != Transactions.NONE) {
-      return; // every new transactional table needs an empty directory, which is checked already
+      return; // the directory of a new transactional table has already been checked
     }
     if (table.location().isPresent()) {
       String location = table.location().get();

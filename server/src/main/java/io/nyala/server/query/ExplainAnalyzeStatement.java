@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * EXPLAIN ANALYZE: runs the query, discards its rows and shows the plan with what each operator
- * did. Leaves out the operators below a row filter or mask of a policy.
+ * EXPLAIN ANALYZE: runs the query, discards its rows and shows the plan with the runtime statistics
+ * of each operator. Leaves out the operators below a row filter or mask of a policy.
  */
 final class ExplainAnalyzeStatement implements CompiledStatement {
   private final PlannedQuery planned;
@@ -30,9 +30,7 @@ final class ExplainAnalyzeStatement implements CompiledStatement {
   private final boolean asJson;
   private final StatementRights rights;
 
-  /**
-   * @param asJson whether the plan is shown as JSON instead of text
-   */
+  /** Creates the statement. @param asJson whether the plan is shown as JSON instead of text */
   ExplainAnalyzeStatement(
       PlannedQuery planned,
       QuerySnapshot snapshot,

@@ -85,7 +85,7 @@ final class LineageTags {
 
   /**
    * Returns the tags of a source column. A column of an old version or of a metadata table of an
-   * Iceberg table can hold the values of any present column.
+   * Iceberg table can hold the values of any current column, so it gets the tags of all of them.
    */
   private static Set<String> sourceTags(TableSnapshot source, String name, TagPolicies policies) {
     Set<String> tags = new TreeSet<>(policies.of(source, name));

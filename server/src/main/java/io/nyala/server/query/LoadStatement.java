@@ -62,7 +62,10 @@ import org.apache.hadoop.fs.Path;
 final class LoadStatement {
   private static final int MAX_EXTENSION_LENGTH = 16;
 
-  /** Suffix that Hive uses, too, for the temporary table through which it reads the files. */
+  /**
+   * Name suffix of the temporary table through which an INSERT reads the files. Hive uses the same
+   * suffix.
+   */
   private static final String SOURCE_SUFFIX = "__temp_table_for_load_data__";
 
   private final CoordinatorStorage storage;
@@ -167,7 +170,7 @@ final class LoadStatement {
     paths.forEach(storage.catalog().listings()::invalidate);
   }
 
-  /** Returns the answer of EXPLAIN for a move. */
+  /** Returns the EXPLAIN output for a LOAD DATA that moves files. */
   List<String> explain() {
     return List.of(
         "Move Operator",
@@ -256,8 +259,8 @@ final class LoadStatement {
   }
 
   /**
-   * Returns the extension of a file name, which tells how the file is compressed. Returns nothing
-   * for a long extension, because the new name could become too long.
+   * Returns the extension of a file name, which indicates how the file is compressed. Returns an
+   * empty string for a long extension, because the new name could become too long.
    */
   static String extension(String name) {
     int dot = name.lastIndexOf('.');

@@ -52,8 +52,9 @@ import java.util.Optional;
 
 /**
  * Statements that fill materialized views. Their rows are written like those of other tables. Then
- * the catalog records a proof: which files of the view were computed from which files of its
- * sources. A view without a valid proof can be queried, but queries are not rewritten to use it.
+ * the catalog records a "proof", which is a digest of the view's files and of the source files from
+ * which they were computed. A view without a valid proof can be queried, but queries are not
+ * rewritten to use it.
  */
 final class MaterializedViews {
 
@@ -218,8 +219,8 @@ final class MaterializedViews {
   }
 
   /**
-   * Records that the view's rows were computed from the sources as the request has read them.
-   * Records nothing if another statement has written to the view since.
+   * Records that the view's rows were computed from the sources in the state in which the statement
+   * read them. Records nothing if another statement has written to the view since.
    */
   private void recordProof(
       TableName view,

@@ -13,21 +13,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds plans for new texts that differ from earlier ones only in constants on which the plan does
- * not depend. A template is created when a second text of the same shape is planned. The {@link
- * PlanCache} stores templates like other plans and applies the same checks to them. Thread-safe.
+ * Reuses plans for statements that differ from earlier statements only in constants on which the
+ * plan does not depend. A statement's "shape" is its text without the constants. A template is
+ * created when a second statement of the same shape is planned. The {@link PlanCache} stores
+ * templates like other plans and applies the same checks to them. Thread-safe.
  */
 final class PlanTemplates {
   private static final int MAX_SHAPES = 500;
 
-  /** Largest plan, in bytes, that is kept until a second text of its shape arrives. */
+  /** Largest plan, in bytes, that is kept until a second statement of its shape arrives. */
   private static final int MAX_PLAN_BYTES = 1 << 16;
 
   /**
-   * What is known about texts that differ only in their constants.
+   * The template state of all statements that have one shape.
    *
-   * @param freeConstants positions of the constants that the template leaves open; null if there is
-   *     no template yet
+   * @param freeConstants positions of the constants that are parameters of the template; null if
+   *     there is no template yet
    * @param values constants of the statement that was planned last
    */
   private record Shape(
@@ -81,8 +82,8 @@ final class PlanTemplates {
   }
 
   /**
-   * Records a statement that has just been planned. Creates a template if another text of the same
-   * shape was planned before.
+   * Records a statement that has just been planned. Creates a template if another statement of the
+   * same shape was planned before.
    */
   void learn(PlanCache.Key key, Query query, PlanCache.Entry entry) {
     Optional<TextConstants> found =

@@ -29,8 +29,8 @@ import java.util.TreeSet;
 
 /**
  * Answers EXPLAIN DEPENDENCY and EXPLAIN AUTHORIZATION in Hive's layout. Lists only the objects
- * that the user's own text names. Leaves out what views and policies read, and the partitions of
- * tables that a policy filters.
+ * that appear in the user's own statement. Leaves out what views and policies read, and the
+ * partitions of tables that a policy filters.
  */
 final class ReadObjects {
   private ReadObjects() {}
@@ -70,7 +70,7 @@ final class ReadObjects {
 
   /**
    * Returns whether the user may see the names of a table's partitions. They contain values of the
-   * partition columns, so the rule is that of SHOW PARTITIONS.
+   * partition columns, so the same rule applies as for SHOW PARTITIONS.
    */
   private static boolean mayNamePartitions(TableSnapshot table, PlannerContext context) {
     String database = table.name().database();

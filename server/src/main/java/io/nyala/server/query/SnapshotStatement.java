@@ -7,8 +7,8 @@ import io.nyala.spi.session.CancellationToken;
 import java.util.Optional;
 
 /**
- * Ends the snapshots of a statement after it has run. Until then they keep the files of
- * transactional tables from being deleted.
+ * Wraps a statement and releases its snapshots after it has run. Until then the snapshots keep the
+ * files of transactional tables from being deleted.
  *
  * @param endSnapshots ends all snapshots that were opened for the statement
  */

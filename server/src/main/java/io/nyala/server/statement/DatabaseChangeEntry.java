@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of one change that ALTER DATABASE can make. The entry of ALTER DATABASE itself requires
- * the right ALTER on the database.
+ * The {@link StatementTable} entry for one change that ALTER DATABASE can make. The entry of ALTER
+ * DATABASE itself requires the right ALTER on the database.
  */
 public final class DatabaseChangeEntry<C extends DatabaseChange>
     extends EntryFacts<C, DatabaseChangeEntry<C>> {

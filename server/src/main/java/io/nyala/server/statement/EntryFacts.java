@@ -30,7 +30,8 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
    * One syntax of a statement.
    *
    * @param text the syntax as the language reference shows it
-   * @param example a complete statement that uses the tables of the reference's test
+   * @param example a complete statement that runs against the tables that the test of the language
+   *     reference creates
    */
   public record Form(String text, String example) {}
 
@@ -42,7 +43,9 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
 
   abstract E self();
 
-  /** Adds a syntax of the statement. The first one is the statement's name in messages. */
+  /**
+   * Adds a syntax of the statement. The first syntax is used as the statement's name in messages.
+   */
   public final E form(String text, String example) {
     forms.add(new Form(text, example));
     return self();
@@ -50,8 +53,7 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
 
   /**
    * Declares that the statement works under impersonation: it does not use HDFS, or it uses HDFS as
-   * the user who runs it. Statements without this declaration are refused if HDFS checks the
-   * permissions of users.
+   * the user who runs it. Statements without this declaration are refused if impersonation is on.
    */
   public final E supportsImpersonation() {
     impersonationSupported = true;
@@ -59,8 +61,8 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
   }
 
   /**
-   * Declares that a part of the statement decides whether it works under impersonation. The entry
-   * of that part is looked up.
+   * Declares that impersonation support is determined by the entry of a nested part of the
+   * statement, such as the change of an ALTER TABLE.
    */
   final E delegateImpersonationTo(Function<S, Object> partOfStatement) {
     partExtractor = partOfStatement;
@@ -108,7 +110,9 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
     return List.copyOf(forms);
   }
 
-  /** Returns the rights that the statement may require on the objects that it names itself. */
+  /**
+   * Returns the rights that the statement may require on the objects that appear in its own text.
+   */
   public final Set<RequiredRight> rights() {
     return Set.copyOf(rights);
   }

@@ -25,8 +25,8 @@ public interface ExecutionListener {
   void progress(QueryProgress progress);
 
   /**
-   * Receives the cost of a run on the executors, even if the run failed. The profile contains no
-   * data.
+   * Receives the resource usage of a run on the executors, even if the run failed. The profile
+   * contains no data.
    */
   default void profile(QueryProfile profile) {}
 }

@@ -24,15 +24,16 @@ import java.util.regex.Pattern;
  * SessionSetting applies}. The table {@code hive-settings.tsv} gives each of them a kind:
  *
  * <ul>
- *   <li>{@code fixed}: the value influences the answer, a file, or what is refused, and Nyala
- *       behaves as with one particular value. Any other value is refused, with an explanation of
- *       what it would change.
- *   <li>a type: the setting only tunes Hive's own engine. Values of the type are accepted without
- *       effect, others are refused as in Hive.
+ *   <li>{@code fixed}: the setting affects query results, written files or which statements are
+ *       refused, and Nyala implements only one value. Any other value is refused, with an
+ *       explanation of what it would change.
+ *   <li>a value type, such as {@code int}: the setting only tunes Hive's own engine. Values of the
+ *       type are accepted without effect, others are refused as in Hive.
  * </ul>
  *
- * Settings that are in neither table accept every value. They are texts and flags for Hive's
- * engine, or unknown, and clients send many of them when they connect.
+ * Settings that are neither in this table nor a {@link SessionSetting} accept every value. They are
+ * unknown, or they are string and boolean settings of Hive's engine, and clients send many of them
+ * when they connect.
  */
 public final class HiveSettings {
   private static final String SETTINGS_RESOURCE = "hive-settings.tsv";
@@ -131,8 +132,8 @@ public final class HiveSettings {
   }
 
   /**
-   * Parses a time as Hive's settings write it: a number with or without a unit. Returns empty for
-   * any other text.
+   * Parses a time in the syntax of Hive's settings: a number with or without a unit. Returns empty
+   * for any other text.
    *
    * @param otherwise unit of a number without a unit
    */

@@ -18,8 +18,8 @@ public interface ResultConsumer {
       };
 
   /**
-   * Receives a batch. Blocks while the client has enough unread rows. A cancellation ends the wait
-   * with the exception that the token gives.
+   * Receives a batch. Blocks while the buffer of unread rows is full. A cancellation ends the wait
+   * by throwing the cancellation's reason.
    */
   void accept(VectorBatch batch);
 
@@ -27,7 +27,7 @@ public interface ResultConsumer {
    * Discards all rows received so far, because they will be produced again, perhaps in another
    * order. Called on the thread that delivers the rows.
    *
-   * @return false if the client may have seen one of them
+   * @return false if the client may already have seen a row
    */
   default boolean retract() {
     return false;

@@ -6,21 +6,23 @@ import io.nyala.spi.error.NyalaException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory for texts that all sessions keep: settings, macros and prepared statements.
- * Each session has its own limits, too, but there may be thousands of sessions. Thread-safe.
+ * Limits the total memory for the strings that sessions keep: settings, macros and prepared
+ * statements. Each session has its own limits, too, but there may be thousands of sessions.
+ * Thread-safe.
  */
 public final class SessionMemory {
   private final long limitCharacters;
   private final AtomicLong usedCharacters = new AtomicLong();
 
   /**
-   * @param limitCharacters maximum number of characters
+   * Creates a limit without reservations. @param limitCharacters maximum number of characters of
+   * all sessions together
    */
   public SessionMemory(long limitCharacters) {
     this.limitCharacters = limitCharacters;
   }
 
-  /** Creates a limit that is a fixed part of this process's heap. */
+  /** Creates a limit of one character for every 16 bytes of this process's maximum heap. */
   public static SessionMemory ofHeap() {
     return new SessionMemory(Runtime.getRuntime().maxMemory() / 16);
   }
@@ -51,7 +53,7 @@ public final class SessionMemory {
      */
     synchronized void add(long characters) {
       if (closed) {
-        return; // the texts of a closed session are freed with it
+        return; // close() has already released the whole reservation
       }
       if (usedCharacters.addAndGet(characters) > limitCharacters && characters > 0) {
         usedCharacters.addAndGet(-characters);

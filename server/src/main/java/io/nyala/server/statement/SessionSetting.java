@@ -231,7 +231,7 @@ public enum SessionSetting {
     return documentation;
   }
 
-  /** Returns the type of the setting as SHOW CONF names it. */
+  /** Returns the type of the setting as SHOW CONF displays it. */
   public String typeName() {
     return switch (valueKind) {
       case FLAG -> "BOOLEAN";
@@ -254,7 +254,7 @@ public enum SessionSetting {
     return Arrays.stream(values()).filter(setting -> setting.key.equals(key)).findFirst();
   }
 
-  /** Parses a time zone; empty if the text names none. */
+  /** Parses a time zone; empty if the string is not a valid time zone. */
   static Optional<ZoneId> parseZone(String name) {
     try {
       return Optional.of(name.equalsIgnoreCase("LOCAL") ? ZoneId.systemDefault() : ZoneId.of(name));
@@ -282,7 +282,10 @@ public enum SessionSetting {
     return valueKind.canonicalForm(value);
   }
 
-  /** Returns the number for a checked value. A time is rounded up to whole seconds. */
+  /**
+   * Parses a value that has passed {@link #check} as a number. A time is rounded up to whole
+   * seconds.
+   */
   int parseNumber(String value) {
     if (valueKind != ValueKind.SECONDS) {
       return Integer.parseInt(value);
@@ -321,8 +324,8 @@ public enum SessionSetting {
     DATE_RESOLVER;
 
     /**
-     * Returns a value in the form in which it is compared. Where Hive ignores case, this method
-     * does, too.
+     * Returns a value in the form in which it is compared. The case is normalized for the kinds
+     * whose case Hive ignores.
      */
     String canonicalForm(String value) {
       return switch (this) {

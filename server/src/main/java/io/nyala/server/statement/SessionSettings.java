@@ -100,8 +100,9 @@ public final class SessionSettings {
   }
 
   /**
-   * Sets a value that a client sends when it connects. Clients may send such values to every
-   * server, so a value of a Hive setting that Nyala does not support is ignored instead of refused.
+   * Sets a value that a client sends when it connects. Clients often send the same values to Hive
+   * and to Nyala, so a value of a Hive setting that Nyala does not support is ignored instead of
+   * refused.
    *
    * @return false if the value was ignored
    * @throws NyalaException the errors of {@link #set}
@@ -253,7 +254,8 @@ public final class SessionSettings {
 
   /**
    * Returns the parameters with which files of a table are written: those of the table, and the
-   * session's settings for files. As in Hive, a property of the table or its serde wins.
+   * session's settings for files. As in Hive, a property of the table or its serde takes
+   * precedence.
    */
   public Map<String, String> writeParameters(
       StorageFormat storage, Map<String, String> tableParameters) {

@@ -14,9 +14,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The defaults of session settings that the site's {@code hive-site.xml} changes. They are the
- * settings that decide which kind of table CREATE TABLE makes, so that Nyala makes the same kind as
- * the site's Hive. Immutable.
+ * The defaults of session settings that the cluster's {@code hive-site.xml} overrides. These
+ * settings determine which kind of table CREATE TABLE creates, so Nyala creates the same kind as
+ * the cluster's Hive. Immutable.
  */
 public final class SiteDefaults {
   private static final List<SessionSetting> TRANSACTIONAL_SETTINGS =
@@ -54,7 +54,10 @@ public final class SiteDefaults {
     return values.getOrDefault(setting, setting.defaultValue());
   }
 
-  /** Returns the value that the session or else the site has set; empty if neither has. */
+  /**
+   * Returns the value set in the session, otherwise the value from {@code hive-site.xml}; empty if
+   * neither sets it.
+   */
   public Optional<String> explicitValue(SessionSettings session, SessionSetting setting) {
     return session.changed().containsKey(setting.key())
         ? Optional.of(session.text(setting))

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The session, catalog and policies as one statement sees them. Its checks ask for access by name
- * before they look anything up, so that a forbidden object gives the same answer whether it exists
+ * The session, catalog and policies as one statement sees them. Its methods authorize an object by
+ * name before they look it up, so that a forbidden object causes the same error whether it exists
  * or not.
  *
  * @param overlappingTables finds the tables whose directory equals, contains or is inside a
@@ -112,8 +112,8 @@ public record StatementContext(
 
   /**
    * Requires read and write access to a location that the statement names, and to everything in it,
-   * because it may contain data already. The policies are asked about the normal form of the
-   * location, however the statement spells it.
+   * because it may contain data already. Policies are evaluated for the normalized location,
+   * regardless of its spelling in the statement.
    *
    * @return the location in its normal form; callers must use only this form
    */
@@ -127,7 +127,8 @@ public record StatementContext(
   }
 
   /**
-   * Requires access to a location, to everything in it, and to the tables whose files lie there.
+   * Requires access to a location, to everything in it, and to the tables whose files are stored
+   * there.
    *
    * @param action READ or WRITE
    * @param location location in its normal form
@@ -147,9 +148,9 @@ public record StatementContext(
 
   /**
    * Checks the default directory of a new table, which may contain files already. Requires the
-   * rights to the tables whose files lie there. If no existing table contains the whole directory,
-   * files may be left from a dropped table. That table's policies do not apply to the new name, so
-   * a right to the directory itself is required.
+   * rights to the tables whose files are stored there. If no existing table contains the whole
+   * directory, files may be left from a dropped table. That table's policies do not apply to the
+   * new name, so a right to the directory itself is required.
    *
    * @param location directory in its normal form
    * @return whether the directory contains anything
@@ -159,7 +160,8 @@ public record StatementContext(
       return false;
     }
     requireOverlappingTables(AccessAction.WRITE, location);
-    // ignores tables further below, which contain only a part of the directory
+    // Probing a child path finds the tables that contain the whole directory, and ignores tables in
+    // its subdirectories.
     boolean ofTable = !overlappingTables.apply(location + "/_").isEmpty();
     if (!ofTable
         && pathFinder.find(location, path -> isVisibleToReaders(location, path)).isPresent()) {
@@ -194,7 +196,7 @@ public record StatementContext(
 
   /**
    * Requires access to everything in a directory, because a right to the directory does not include
-   * contents that policies withhold.
+   * files and subdirectories for which policies deny access.
    *
    * @throws NyalaException ACCESS_DENIED, with a message that names only the directory
    */
@@ -218,9 +220,10 @@ public record StatementContext(
   }
 
   /**
-   * Requires rights to the tables whose files lie in, above or below a location, because a right to
-   * a directory does not include these tables. To read the files, the user must see each table
-   * completely and unchanged. To write files, the user must also be allowed to change the table.
+   * Requires rights to the tables whose directory equals, contains or is inside a location, because
+   * a right to a directory does not include these tables. To read the files, the user must be able
+   * to read all columns of each table without a row filter or mask. To write files, the user must
+   * also be allowed to change the table.
    *
    * @throws NyalaException ACCESS_DENIED, with a message that names only the location
    */
@@ -284,9 +287,9 @@ public record StatementContext(
   }
 
   /**
-   * Requires a database that the user may make the current one and list. Every user may do so with
-   * {@code default}, because clients begin there unless told otherwise. Its name is no secret, and
-   * listings show only what policies allow.
+   * Requires a database that the user may select with USE and list. Every user may do so with
+   * {@code default}, because sessions start in that database. Its name is no secret, and listings
+   * show only what policies allow.
    *
    * @throws NyalaException the errors of {@link #requireDatabase}
    */
@@ -337,8 +340,8 @@ public record StatementContext(
   }
 
   /**
-   * Returns the table of an ANALYZE, after checking that the user may alter it and reads all of it
-   * unchanged.
+   * Returns the table of an ANALYZE, after checking that the user may alter it and may read all of
+   * its columns without a row filter or mask.
    *
    * @throws NyalaException ACCESS_DENIED, also if a row filter or a mask applies to the user
    */
@@ -357,8 +360,8 @@ public record StatementContext(
   }
 
   /**
-   * Returns whether policies hide rows or change values of the table for this user. Statistics
-   * would then reveal too much.
+   * Returns whether policies hide rows or change values of the table for this user. If so,
+   * statistics could reveal the hidden data.
    */
   public boolean isRestricted(TableSnapshot table) {
     TablePolicy policy = policy(table);
@@ -366,8 +369,8 @@ public record StatementContext(
   }
 
   /**
-   * Returns whether the user may read every column of every row unchanged. Other users must not
-   * learn what depends on all rows, such as the size of the files. This check is not audited.
+   * Returns whether the user may read every column of every row without masks. Other users must not
+   * see figures that depend on all rows, such as the size of the files. This check is not audited.
    */
   public boolean readsAllUnchanged(TableSnapshot table) {
     return !isRestricted(table)
@@ -381,8 +384,9 @@ public record StatementContext(
   }
 
   /**
-   * Requires that no row filter or mask applies to the table for this user. Otherwise the user may
-   * not change partitions either: whether a partition exists reveals something about hidden rows.
+   * Requires that no row filter or mask applies to the table for this user. A restricted user may
+   * not even change partitions, because the existence of a partition reveals something about hidden
+   * rows.
    *
    * @throws NyalaException ACCESS_DENIED, with the message for a missing privilege
    */

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of a statement. The rights declared by the {@code requires…} methods are checked in the
- * order of their declaration, before the handler runs.
+ * The {@link StatementTable} entry for one type of statement. The rights declared by the {@code
+ * requires…} methods are checked in the order of their declaration, before the handler runs.
  */
 public final class StatementEntry<S extends Statement> extends EntryFacts<S, StatementEntry<S>> {
   private final List<BiConsumer<StatementContext, S>> rightsChecks = new ArrayList<>();

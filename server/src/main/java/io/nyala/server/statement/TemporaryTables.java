@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 public final class TemporaryTables implements TemporaryNames {
   private static final Pattern GENERATED_NAME = Pattern.compile("/temporary-[0-9a-f]{32}");
 
-  // guarded by this; from the name that the user writes to the generated one
+  // guarded by this; maps the user's name of a table to its generated name
   private final Map<TableName, TableName> generatedNames =
       new TreeMap<>(Comparator.comparing(TableName::toString));
   private boolean closed;
@@ -36,8 +36,8 @@ public final class TemporaryTables implements TemporaryNames {
   }
 
   /**
-   * Returns the name by which the user knows a table. For a table that is not temporary, this is
-   * its own name.
+   * Returns the name under which the user refers to a table. For a table that is not temporary,
+   * this is its own name.
    */
   public synchronized TableName userName(TableName name) {
     return generatedNames.entrySet().stream()
@@ -98,7 +98,7 @@ public final class TemporaryTables implements TemporaryNames {
   }
 
   /**
-   * Replaces the generated names of temporary tables in a text by the names that the user knows.
+   * Replaces the generated names of temporary tables in a string with the user's names for them.
    */
   public String withUserNames(String text) {
     if (!GENERATED_NAME.matcher(text).find()) {

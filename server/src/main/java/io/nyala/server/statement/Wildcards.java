@@ -3,10 +3,10 @@ package io.nyala.server.statement;
 import java.util.Arrays;
 
 /**
- * A name pattern in which some characters stand for any single character and others for any run of
- * characters. A backslash makes the next character plain. Matching takes at most quadratic time in
- * the length of the name, because every user who can log in can send any pattern. A regular
- * expression could take exponential time. Immutable.
+ * A name pattern with wildcards for a single character and for any sequence of characters. A
+ * backslash escapes the next character. Matching takes at most quadratic time in the length of the
+ * name, because every user who can log in can send any pattern. A regular expression could take
+ * exponential time. Immutable.
  */
 public final class Wildcards {
   private static final int ANY_SEQUENCE = -1;
@@ -21,8 +21,9 @@ public final class Wildcards {
   }
 
   /**
-   * @param runs characters that each stand for any run of characters
-   * @param singles characters that each stand for any single character
+   * Compiles a pattern. @param runs the wildcard characters that match any sequence of characters
+   *
+   * @param singles the wildcard characters that match any single character
    */
   public static Wildcards of(String text, String runs, String singles, boolean ignoreCase) {
     int[] characters = codePoints(text, ignoreCase);
@@ -35,7 +36,7 @@ public final class Wildcards {
       } else if (runs.indexOf(c) < 0) {
         pattern[length++] = singles.indexOf(c) >= 0 ? ANY_CHARACTER : c;
       } else if (length == 0 || pattern[length - 1] != ANY_SEQUENCE) {
-        // consecutive wildcards for any text are equivalent to one
+        // consecutive sequence wildcards are equivalent to one
         pattern[length++] = ANY_SEQUENCE;
       }
     }
@@ -51,7 +52,8 @@ public final class Wildcards {
     int[] text = codePoints(name, ignoreCase);
     int at = 0;
     int next = 0;
-    // position of the last wildcard for any text, which takes more characters after a mismatch
+    // Pattern position of the last sequence wildcard. After a mismatch, matching backtracks and
+    // lets this wildcard consume one more character.
     int run = -1;
     int taken = 0;
     while (at < text.length) {

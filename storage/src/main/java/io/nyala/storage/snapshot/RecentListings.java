@@ -88,7 +88,8 @@ final class RecentListings {
     }
     for (int i = 0; i < locations.size(); i++) {
       directories.put(
-          new DirectoryKey(user, table, locations.get(i)), new SeenListing(files.get(i), commits, nanos));
+          new DirectoryKey(user, table, locations.get(i)),
+          new SeenListing(files.get(i), commits, nanos));
     }
     var eldest = directories.values().iterator();
     while (directories.size() > MAX_DIRECTORIES) {

@@ -33,7 +33,9 @@ import org.apache.hadoop.hive.metastore.api.ShowCompactResponseElement;
  * worker of Nyala or Hive takes them.
  */
 final class CompactionRequests {
-  /** The table property by which Hive's initiator chooses the pool. */
+  /**
+   * The table property from which Hive's compaction initiator takes the name of the worker pool.
+   */
   private static final String POOL_PROPERTY = "hive.compactor.worker.pool";
 
   /** Length of {@code CQ_POOL_NAME} in the metastore's database. */
@@ -145,8 +147,9 @@ final class CompactionRequests {
   }
 
   /**
-   * Under impersonation, requires that HDFS lets the user write the directories. The worker acts as
-   * their owner, and the cleaner then deletes their files.
+   * Under impersonation, requires that HDFS lets the user write the directories. The check is
+   * needed because the compaction worker runs as the directories' owner, and the cleaner then
+   * deletes the old files.
    */
   private boolean requireWritable(
       StatementContext context, TableSnapshot table, List<PartitionSnapshot> partitions) {
@@ -173,7 +176,7 @@ final class CompactionRequests {
       cancellation.check();
       CompactionResponse response =
           workers.queue().submit(table.name(), partition.name(), major, pool);
-      // the metastore of Hive 3.1 answers with the id of the earlier request
+      // For a duplicate request, the metastore of Hive 3.1 returns the id of the earlier request.
       if (response.getId() > 0) {
         requests.add(response.getId());
         workers.wakeUp();
@@ -212,14 +215,15 @@ final class CompactionRequests {
         TimeUnit.MILLISECONDS.sleep(pause);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new NyalaException(ErrorCode.CANCELED, "Interrupted while waiting for " + id, e);
+        throw new NyalaException(
+            ErrorCode.CANCELED, "Interrupted while waiting for compaction " + id, e);
       }
     }
   }
 
   /**
-   * Throws if a compaction failed or was aborted. The state "refused" counts as success, because
-   * workers refuse a request if there is nothing to compact.
+   * Throws if a compaction failed or was aborted. The state "refused" is treated as success,
+   * because workers refuse a request if there is nothing to compact.
    */
   private static void requireSuccess(
       TableSnapshot table, ShowCompactResponseElement request, boolean showsReason) {

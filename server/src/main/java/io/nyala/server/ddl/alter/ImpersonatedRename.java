@@ -18,10 +18,10 @@ import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 
 /**
- * ALTER TABLE … RENAME TO under impersonation. The metastore moves the directory of a table that is
- * named after the table, but with its own rights instead of the user's. This class therefore moves
- * the directory as the user, and then tells the metastore the new location. The metastore moves no
- * directory if the table already has another location.
+ * ALTER TABLE … RENAME TO under impersonation. If a table's directory is named after the table, the
+ * metastore would move it, but with its own rights instead of the user's. This class therefore
+ * moves the directory as the user, and then passes the new location to the metastore. The metastore
+ * moves nothing if the rename also sets a new location.
  */
 final class ImpersonatedRename {
   private final HdfsAccess hdfs;

@@ -21,9 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * ALTER TABLE … PARTITION COLUMN (name type). The values of partitions are stored as texts and are
- * read as the new type after the change. Every existing value must therefore be valid for the new
- * type.
+ * ALTER TABLE … PARTITION COLUMN (name type). The values of partitions are stored as strings and
+ * are read as the new type after the change. Every existing value must therefore be valid for the
+ * new type.
  */
 final class PartitionColumnChange {
   private final Catalog catalog;

@@ -193,15 +193,16 @@ final class StorageChanges {
   }
 
   /**
-   * Returns a handler that changes how a table or a partition is stored. For edits that need no
-   * check.
+   * Returns a handler that changes how a table or a partition is stored. Used for edits that need
+   * no validation.
    */
   <C> TableChangeHandler<C> edit(Consumer<StorageEdits> edit) {
     return (context, table, partition, change) -> alter(context, table, partition, now -> edit);
   }
 
   /**
-   * @param change checks the request against the present format and returns the edit
+   * Compiles a change of the storage descriptor of a table or partition. @param change checks the
+   * request against the current format and returns the edit
    */
   private CompiledStatement alter(
       StatementContext context,
@@ -261,8 +262,8 @@ final class StorageChanges {
   }
 
   /**
-   * Returns the text format that a serde stands for. SET SERDE keeps the input and output formats,
-   * so only serdes for the same kind of files can replace each other.
+   * Returns the storage format that results from SET SERDE. SET SERDE keeps the input and output
+   * formats, so only serdes for the same kind of files can replace each other.
    */
   private static StorageFormat textFormat(StorageFormat now, SetSerde set) {
     return switch (set.serde()) {

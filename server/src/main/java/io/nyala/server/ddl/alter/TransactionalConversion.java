@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts a plain ORC table into a full ACID table, for SET TBLPROPERTIES
  * ('transactional'='true'). No row is copied: the files stay in their directories as "original"
- * files, whose rows get their keys from the order of the files' names.
+ * files, whose row ids are derived from the order of the file names.
  *
  * <p>The metastore accepts only files with Hive's names, so other files are renamed first. Each
  * rename leaves a valid plain table, so a failure needs no undo.
@@ -42,7 +42,7 @@ final class TransactionalConversion {
   private static final Pattern HIVE_FILE_NAME =
       Pattern.compile("\\d{1,9}_\\d{1,6}(_copy_\\d{1,6})?");
 
-  /** A row's key has 12 bits for the bucket. */
+  /** An ACID row id has 12 bits for the bucket number. */
   private static final int MAX_BUCKETS = 4_096;
 
   private final CoordinatorStorage storage;

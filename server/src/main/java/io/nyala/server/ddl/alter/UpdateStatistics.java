@@ -33,8 +33,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * UPDATE STATISTICS: stores statistics that a user gives by hand. Plans use them, but answers never
- * do, because the statement removes the mark by which the metastore declares statistics accurate.
+ * UPDATE STATISTICS: stores statistics that a user specifies. The optimizer uses them for
+ * estimates, but no query result is computed from them, because the statement removes the mark by
+ * which the metastore declares statistics accurate.
  */
 final class UpdateStatistics {
   private static final Set<String> TABLE_STATISTICS_KEYS =

@@ -9,16 +9,14 @@ import java.io.IOException;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Checks access to the jars that statements name. The policies must allow the user to read the jar
- * and, under impersonation, HDFS must, too. This check is needed because the service itself reads
- * the jar for everybody who calls its functions.
+ * Checks access to the jars that statements refer to. The policies must allow the user to read the
+ * jar and, under impersonation, HDFS must, too. This check is needed because the service itself
+ * reads the jar for everybody who calls its functions.
  */
 public final class FunctionJars {
   private final HdfsAccess hdfs;
 
-  /**
-   * @param hdfs access to HDFS as the service
-   */
+  /** Creates the check. @param hdfs access to HDFS as the service */
   public FunctionJars(HdfsAccess hdfs) {
     this.hdfs = hdfs;
   }

@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * SHOW statements about activity in the cluster, in Hive's layout. They list locks. Resource plans
- * do not exist in Nyala, so their list is empty.
+ * SHOW statements about activity in the cluster, in Hive's layout. They are SHOW LOCKS, SHOW CONF
+ * and SHOW RESOURCE PLANS. Nyala has no resource plans, so that list is empty.
  */
 final class ClusterActivityStatements {
   /**
@@ -166,7 +166,7 @@ final class ClusterActivityStatements {
     };
   }
 
-  /** Checks that the user may see the database or table that a SHOW names. */
+  /** Checks that the user may see the database or table that a SHOW statement refers to. */
   private static Optional<TableName> authorizeScope(
       StatementContext context, Optional<Identifier> database, Optional<QualifiedName> table) {
     database.ifPresent(name -> context.requireDatabase(name.name()));

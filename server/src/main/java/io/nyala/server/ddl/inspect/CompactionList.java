@@ -55,7 +55,7 @@ final class CompactionList {
           "txnid",
           "nexttxnid",
           "committime",
-          "hightestwriteid"); // as Hive spells it
+          "hightestwriteid"); // misspelled as in Hive
 
   /** What a user may see of the compactions of one table. */
   private enum Disclosure {
@@ -177,7 +177,7 @@ final class CompactionList {
       numberCell(request.isSetTxnId(), request.getTxnId()),
       numberCell(request.isSetNextTxnId(), request.getNextTxnId()),
       numberCell(request.isSetCommitTime(), request.getCommitTime()),
-      // the metastore of Hive 4.0 sends the write id in the field of the transaction
+      // the metastore of Hive 4.0 sends the write id in the transaction id field
       request.isSetHightestWriteId()
           ? Long.toString(request.getHightestWriteId())
           : numberCell(request.isSetHightestTxnId(), request.getHightestTxnId())

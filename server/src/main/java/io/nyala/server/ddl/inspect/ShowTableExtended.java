@@ -30,7 +30,8 @@ import java.util.function.LongSupplier;
 
 /**
  * SHOW TABLE EXTENDED. The sizes and times of files depend on all rows. Only users who may read the
- * whole table unchanged see them; others see {@code unknown}, a word that Hive uses, too.
+ * whole table without row filters or masks see them. Other users see {@code unknown}, which is also
+ * Hive's placeholder.
  */
 final class ShowTableExtended {
   private final MetastoreCatalog metastore;

@@ -62,7 +62,8 @@ final class TransactionStatements {
   /** Aborts all named transactions, or none if the user may not abort one of them. */
   CompiledStatement abort(StatementContext context, AbortTransactions statement) {
     if (seesOtherUsers(context) || !ownTransactionIds(context).containsAll(statement.ids())) {
-      // also required for an unknown id, so that the user does not learn which transactions exist
+      // SERVICEADMIN is also required for an unknown id, so that the user does not learn which
+      // transactions exist
       context.require(SERVICEADMIN, new ServiceObject());
     }
     return CatalogTask.action(

@@ -14,13 +14,13 @@ import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.SecurableObject.TableObject;
 
 /**
- * Decides who may read the text of a view. The text names tables and columns that a user may not be
- * allowed to know, even if that user may select from the view.
+ * Decides who may read the text of a view. The text refers to tables and columns that a user may
+ * not be allowed to know, even if that user may select from the view.
  */
 final class ViewDefinition {
   private ViewDefinition() {}
 
-  /** Returns whether the user may see every table and column that the text of a view names. */
+  /** Returns whether the user may see every table and column that the text of a view refers to. */
   static boolean isVisible(StatementContext context, TableSnapshot view) {
     try {
       Statement text =
@@ -33,7 +33,7 @@ final class ViewDefinition {
       if (e.code() != ErrorCode.PARSE_ERROR) {
         throw e;
       }
-      return false; // an invalid text may name anything
+      return false; // the references of unparsable text cannot be checked
     }
   }
 

@@ -154,7 +154,7 @@ public final class PartitionMoves {
 
   /**
    * Renames a partition. If its directory has the default location, moves the directory to the
-   * default location of the new name. Otherwise the old directory could later be taken for a
+   * default location of the new name. Otherwise the old directory could later be mistaken for a
    * partition with the old values. Queries that run meanwhile are planned again.
    */
   private void move(
@@ -234,7 +234,7 @@ public final class PartitionMoves {
     if (source.transactions() != Transactions.NONE || target.transactions() != Transactions.NONE) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "EXCHANGE PARTITION is not supported for transactional tables, which count their writes"
+          "EXCHANGE PARTITION is not supported for transactional tables, which number their writes"
               + " separately");
     }
     boolean same =

@@ -51,7 +51,7 @@ final class RepairStatement {
       context.require(AccessAction.DROP, table.name());
     }
     if (!table.isPartitioned() || table.isMaterializedView() || !statement.repair()) {
-      return CatalogTask.action(() -> {}); // Hive only logs its findings
+      return CatalogTask.action(() -> {}); // without REPAIR, Hive only logs its findings
     }
     if (statement.add() && table.transactions() != Transactions.NONE) {
       throw new NyalaException(

@@ -29,7 +29,7 @@ public final class AvroSchemaColumns {
    * those of the statement.
    *
    * @throws NyalaException DDL_FAILED if the schema has no columns; NOT_SUPPORTED if the properties
-   *     give only the schema's address and the statement lists no columns
+   *     give only the schema's URL and the statement lists no columns
    */
   static List<Column> columns(
       TableName table,
@@ -61,11 +61,11 @@ public final class AvroSchemaColumns {
   }
 
   /**
-   * Checks the properties that a statement gives to a table. If they contain the address of a
-   * schema, the user must be allowed to read it, because the metastore reads the schema with its
-   * own rights and shows it to everybody who sees the table.
+   * Checks the properties that a statement gives to a table. If they contain a schema URL, the user
+   * must be allowed to read it, because the metastore reads the schema with its own rights and
+   * shows it to everybody who sees the table.
    *
-   * @return the properties with the address in its normal form; callers must use only this form
+   * @return the properties with the URL in its normal form; callers must use only this form
    * @throws NyalaException ACCESS_DENIED, or DDL_FAILED for a URL that is not a valid table
    *     location
    */
@@ -83,8 +83,8 @@ public final class AvroSchemaColumns {
   }
 
   /**
-   * Returns the format for CREATE TABLE LIKE. It does not contain the address of the original
-   * table's schema.
+   * Returns the format for CREATE TABLE LIKE. It does not contain the schema URL of the original
+   * table.
    */
   static StorageFormat withoutSchemaUrl(StorageFormat storage) {
     Map<String, String> properties = new HashMap<>(storage.serdeProperties());
@@ -109,7 +109,7 @@ public final class AvroSchemaColumns {
   /**
    * Returns the columns that UPDATE COLUMNS stores in the metastore.
    *
-   * @throws NyalaException DDL_FAILED if the table's schema has none
+   * @throws NyalaException DDL_FAILED if the table's schema has no columns
    */
   public static List<Column> columnsFromSchema(TableSnapshot table) {
     return columns(

@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Preserves tags if a statement makes values available under another name, or gives files to
- * another table. The values keep the tags of their original columns. The policy store finds its
- * tags by the name of the column, so these tags must be copied to the parameters of the new table.
- * All methods return the tags that a table lacks, by column.
+ * Preserves tags when a statement makes values available under another name, or assigns existing
+ * files to another table. The values keep the tags of their original columns. The policy store
+ * finds its tags by the name of the column, so these tags must be copied to the parameters of the
+ * new table. All methods return the tags that a table lacks, by column.
  */
 public final class TagPreservation {
   private TagPreservation() {}

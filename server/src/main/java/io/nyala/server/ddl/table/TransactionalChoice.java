@@ -46,7 +46,7 @@ public final class TransactionalChoice {
   /**
    * Returns the parameters of a new table, including those that make it transactional.
    *
-   * @param table the table with the parameters that the statement names
+   * @param table the table with the parameters that the statement specifies
    * @param like the kind of the table that CREATE TABLE LIKE names; NONE for other statements
    * @throws NyalaException DDL_FAILED if the table cannot be of the requested kind
    */

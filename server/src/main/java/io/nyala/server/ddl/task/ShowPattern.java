@@ -21,8 +21,8 @@ public final class ShowPattern {
   }
 
   /**
-   * Parses the pattern of SHOW COLUMNS: a star stands for any text, and a bar separates
-   * alternatives. The wildcards of LIKE work, too.
+   * Parses the pattern of SHOW COLUMNS: {@code *} matches any sequence of characters, and {@code |}
+   * separates alternatives. The wildcards of LIKE work, too.
    */
   public static ShowPattern ofColumns(Optional<String> text) {
     return new ShowPattern(

@@ -87,8 +87,8 @@ public final class ViewStatements {
   }
 
   /**
-   * Checks that the user may alter a view and that it is one. Called before the new query is
-   * analysed.
+   * Checks that the user may alter the named object and that the object is a view. Called before
+   * the new query is analysed.
    *
    * @throws NyalaException VIEW_NOT_FOUND, ALTER_TABLE_NEEDED
    */

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Runs plans on the executors through the engine's coordinator. Blocks the calling thread, which is
- * that of the operation.
+ * the thread of the client's operation.
  */
 public final class DistributedQueryRunner implements QueryRunner {
   private static final long PROGRESS_INTERVAL_MILLIS = 500;
@@ -161,9 +161,9 @@ public final class DistributedQueryRunner implements QueryRunner {
   }
 
   /**
-   * Returns what each node of a plan did. A node may run as several operators. Its row count is
-   * that of the last operator; operators that only pass rows on between pipelines and tasks, or
-   * that build a data structure for another operator, do not count.
+   * Returns the runtime statistics of each plan node. A node may run as several operators, and its
+   * row count is taken from the last one. Operators that only pass rows on between pipelines and
+   * tasks, or that build a data structure for another operator, are ignored for the row count.
    */
   public static Map<Integer, NodeActuals> actuals(QueryProfile profile) {
     Map<Integer, NodeActuals> actuals = new HashMap<>();

@@ -21,9 +21,9 @@ public interface QueryRunner {
    * hidden nodes, errors do not name files.
    *
    * @param splits splits that each table scan reads, by node id
-   * @return what the run cost, without the operators that the user may not see
+   * @return the resource usage of the run, without the operators that the user may not see
    * @throws io.nyala.spi.error.NyalaException the failure of the query; after a cancellation, the
-   *     reason that the token gives
+   *     cancellation's reason
    */
   RunReport run(
       DistributedPlan plan,
@@ -38,7 +38,7 @@ public interface QueryRunner {
    *
    * @param memoryLimitBytes bytes on each executor, 0 for the executor's own limit
    * @param maxExecutors 0 for all executors
-   * @param hiddenNodes plan nodes that serve a policy; the report leaves them out
+   * @param hiddenNodes plan nodes that implement a row filter or mask; the report leaves them out
    */
   record RunOptions(
       int batchRows,
@@ -58,10 +58,10 @@ public interface QueryRunner {
   }
 
   /**
-   * What a run cost.
+   * The resource usage of a run.
    *
    * @param summary a summary in one line
-   * @param actuals what each plan node did, by node id
+   * @param actuals the runtime statistics of each plan node, by node id
    */
   record RunReport(String summary, Map<Integer, NodeActuals> actuals) {
     public RunReport {

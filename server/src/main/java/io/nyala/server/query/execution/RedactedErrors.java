@@ -28,7 +28,7 @@ public final class RedactedErrors {
           ErrorCode.STALE_SNAPSHOT,
           ErrorCode.NOT_SUPPORTED);
 
-  /** Errors of the metastore and of the catalog's cache, which name tables. */
+  /** Errors of the metastore and of the catalog's cache, whose messages contain table names. */
   private static final Set<ErrorCode> PARTITION_ERROR_CODES =
       EnumSet.of(ErrorCode.METASTORE_ERROR, ErrorCode.STALE_SNAPSHOT);
 

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * Redacts the progress of a query. The user must not learn how many files a protected table has, or
- * that a policy reads another table. Fragments that only serve a policy are therefore left out, and
- * a fragment that reads a protected table counts as a single task.
+ * that a policy reads another table. Fragments that only evaluate a policy are therefore left out,
+ * and a fragment that reads a protected table is reported as a single task.
  */
 final class RedactedProgress {
   private final Set<Integer> hiddenFragments;
@@ -25,7 +25,8 @@ final class RedactedProgress {
   }
 
   /**
-   * @param hiddenNodes plan nodes that serve a policy
+   * Creates the redaction for a plan. @param hiddenNodes plan nodes that implement a row filter or
+   * mask
    */
   static RedactedProgress of(DistributedPlan plan, Set<Integer> hiddenNodes) {
     Set<Integer> hidden = new HashSet<>();
@@ -41,8 +42,9 @@ final class RedactedProgress {
   }
 
   /**
-   * @param hidden ids of fragments that are left out
-   * @param opaque ids of fragments that count as a single task
+   * Creates a redaction for the given fragments. @param hidden ids of fragments that are left out
+   *
+   * @param opaque ids of fragments that are reported as a single task
    */
   static RedactedProgress without(Set<Integer> hidden, Set<Integer> opaque) {
     return new RedactedProgress(hidden, opaque);

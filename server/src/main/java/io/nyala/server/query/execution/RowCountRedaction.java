@@ -24,8 +24,8 @@ import java.util.Set;
  * <ul>
  *   <li>Partial steps, which each executor computes for its own share of the rows. More data to
  *       read means more executors, and so more rows from partial steps.
- *   <li>Nodes that a LIMIT or a join may stop reading early. How many visible rows they have
- *       returned by then depends on the hidden rows between them.
+ *   <li>Nodes that a LIMIT or a join may stop reading early. The number of visible rows that such a
+ *       node has returned by then depends on how many hidden rows are mixed in.
  * </ul>
  */
 final class RowCountRedaction {
@@ -57,7 +57,9 @@ final class RowCountRedaction {
   }
 
   /**
-   * @param hidden ids of the nodes that serve a policy
+   * Finds the nodes of a plan whose row counts must be redacted. @param hidden ids of the nodes
+   * that implement a row filter or mask
+   *
    * @return ids of the nodes whose row counts must not be shown
    */
   static Set<Integer> of(DistributedPlan plan, Set<Integer> hidden) {
