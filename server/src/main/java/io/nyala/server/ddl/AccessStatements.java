@@ -192,11 +192,11 @@ public final class AccessStatements {
     T run();
   }
 
-  private static CompiledStatement accessTask(String what, Runnable action) {
+  private static CompiledStatement accessTask(String errorPrefix, Runnable action) {
     return CatalogTask.action(
         () ->
             callWithHiveErrors(
-                what,
+                errorPrefix,
                 () -> {
                   action.run();
                   return true;
@@ -204,14 +204,14 @@ public final class AccessStatements {
   }
 
   /** Turns errors about roles and privileges into Hive's error for a failed DDL task. */
-  private static <T> T callWithHiveErrors(String what, Call<T> call) {
+  private static <T> T callWithHiveErrors(String errorPrefix, Call<T> call) {
     try {
       return call.run();
     } catch (NyalaException e) {
       if (e.code() == ErrorCode.POLICY_UNAVAILABLE || e.code() == ErrorCode.NOT_SUPPORTED) {
         throw e;
       }
-      throw DdlErrors.failed(what + e.getMessage());
+      throw DdlErrors.failed(errorPrefix + e.getMessage());
     }
   }
 
@@ -276,9 +276,10 @@ public final class AccessStatements {
       }
     }
     changes.keySet().forEach(on -> requireNoHiddenData(context, on));
-    String what = grant.revoke() ? "Error revoking privileges: " : "Error granting privileges: ";
+    String errorPrefix =
+        grant.revoke() ? "Error revoking privileges: " : "Error granting privileges: ";
     return accessTask(
-        what,
+        errorPrefix,
         () ->
             changes.forEach(
                 (on, accesses) ->
@@ -314,11 +315,11 @@ public final class AccessStatements {
     Set<String> tags = on instanceof ColumnObject column ? all.of(column.column()) : all.all();
     TagPolicies policies = context.accessControl().tags();
     AccessRequest reading = new AccessRequest(AccessAction.SELECT, on);
-    boolean withheld =
+    boolean hasHiddenData =
         !tags.isEmpty()
             && (policies.denies(context.access(), reading, tags)
                 || !policies.masks(context.access(), object, Map.of("any", tags)).isEmpty());
-    if (withheld && !store.isAdministrator(context.access().identity())) {
+    if (hasHiddenData && !store.isAdministrator(context.access().identity())) {
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
           "User "
@@ -373,18 +374,20 @@ public final class AccessStatements {
   }
 
   private void listRoles(UserIdentity user, Principal principal, TextRows rows) {
-    boolean own = principal.kind() == Principal.Kind.USER && principal.name().equals(user.user());
-    if (!own) {
+    boolean isCurrentUser =
+        principal.kind() == Principal.Kind.USER && principal.name().equals(user.user());
+    if (!isCurrentUser) {
       requireAdministrator(user, "Error getting role grant information for user ", principal);
     }
-    Set<String> roles = own ? store.rolesOf(user) : store.directRolesOf(grantee(principal));
+    Set<String> roles =
+        isCurrentUser ? store.rolesOf(user) : store.directRolesOf(grantee(principal));
     new TreeSet<>(roles).forEach(role -> rows.add(role, "false", "0", ""));
   }
 
-  private void requireAdministrator(UserIdentity user, String what, Principal principal) {
+  private void requireAdministrator(UserIdentity user, String errorPrefix, Principal principal) {
     if (!store.isAdministrator(user)) {
       throw DdlErrors.failed(
-          what
+          errorPrefix
               + "User : "
               + user.user()
               + " is not allowed check privileges of another "
@@ -401,15 +404,17 @@ public final class AccessStatements {
     return CatalogTask.rows(
         GRANTS_SCHEMA,
         rows -> {
-          Optional<Grantee> asked = show.principal().map(AccessStatements::grantee);
-          if (!asked.map(grantee -> isMemberOf(user, grantee)).orElse(false)) {
+          Optional<Grantee> requestedGrantee = show.principal().map(AccessStatements::grantee);
+          if (!requestedGrantee.map(grantee -> isMemberOf(user, grantee)).orElse(false)) {
             requireAdministrator(
                 user,
                 "Error showing privileges: ",
                 show.principal().orElse(new Principal(Principal.Kind.USER, "*")));
           }
           store.grants(object).stream()
-              .filter(grant -> asked.isEmpty() || asked.get().equals(grant.grantee()))
+              .filter(
+                  grant ->
+                      requestedGrantee.isEmpty() || requestedGrantee.get().equals(grant.grantee()))
               .sorted(
                   Comparator.comparing((Grant grant) -> grant.grantee().name())
                       .thenComparing(Grant::privilege))

@@ -106,9 +106,9 @@ final class DatabaseStatements {
   private CompiledStatement create(StatementContext context, CreateDatabase statement) {
     String name = statement.name().name();
     String location =
-        statement.location().map(place -> requireLocation(context, place, name)).orElse("");
+        statement.location().map(path -> requireLocation(context, path, name)).orElse("");
     String managed =
-        statement.managedLocation().map(place -> requireLocation(context, place, name)).orElse("");
+        statement.managedLocation().map(path -> requireLocation(context, path, name)).orElse("");
     return CatalogTask.action(
         () -> {
           if (metastore.database(name).isPresent()) {

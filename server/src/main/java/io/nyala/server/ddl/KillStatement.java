@@ -25,11 +25,11 @@ final class KillStatement {
 
   CompiledStatement compile(StatementContext context, String queryId) {
     Optional<StatementSession> session = runningQueries.get().sessionOf(queryId);
-    boolean own =
+    boolean isOwnQuery =
         session.isPresent()
             && session.get().identity().user().equals(context.user())
             && session.get().identity().realUser().equals(context.access().identity().realUser());
-    if (!own) {
+    if (!isOwnQuery) {
       // SERVICEADMIN is also required if the query does not exist, so that other users cannot find
       // out which queries run
       context.require(AccessAction.SERVICEADMIN, new ServiceObject());

@@ -34,7 +34,7 @@ final class LineageTags {
       NewTable created, Analysis analysis, CatalogSnapshot catalog, TagPolicies policies) {
     List<Column> columns = new ArrayList<>(created.columns());
     columns.addAll(created.partitionColumns());
-    TableTags own = new TableTags(created.parameters());
+    TableTags storedTags = new TableTags(created.parameters());
     return new NewTable(
         created.name(),
         created.external(),
@@ -45,37 +45,38 @@ final class LineageTags {
         created.partitionColumns(),
         created.buckets(),
         created.skew(),
-        own.with(missing(created.name(), columns, own, analysis, catalog, policies)));
+        storedTags.with(missing(created.name(), columns, storedTags, analysis, catalog, policies)));
   }
 
   /**
    * Returns the tags that a table must get before it receives the rows of a statement.
    *
    * @param columns the columns of the rows, in order
-   * @param own the tags in the table's parameters
+   * @param storedTags the tags in the table's parameters
    * @param catalog the catalog as the statement sees it
    * @return missing tags by column; columns that lack none are left out
    */
   static Map<String, Set<String>> missing(
       TableName table,
       List<Column> columns,
-      TableTags own,
+      TableTags storedTags,
       Analysis analysis,
       CatalogSnapshot catalog,
       TagPolicies policies) {
     List<Set<Origin>> lineage = analysis.lineage();
-    Set<String> ofViews = viewTags(analysis, catalog);
+    Set<String> tagsFromViews = viewTags(analysis, catalog);
     Map<String, Set<String>> missing = new HashMap<>();
     for (int i = 0; i < columns.size(); i++) {
       String column = columns.get(i).name();
-      Set<String> tags = new TreeSet<>(ofViews);
+      Set<String> tags = new TreeSet<>(tagsFromViews);
       for (Origin origin : lineage.get(i)) {
         catalog
             .table(origin.table())
             .ifPresent(source -> tags.addAll(sourceTags(source, origin.column(), policies)));
       }
       Set<String> lacking =
-          policies.missing(tags, new ColumnObject(table.database(), table.table(), column), own);
+          policies.missing(
+              tags, new ColumnObject(table.database(), table.table(), column), storedTags);
       if (!lacking.isEmpty()) {
         missing.put(column, lacking);
       }

@@ -94,12 +94,12 @@ final class LoadStatement {
     this.statement = statement;
     this.hdfsUser = context.hdfsUser(context.resolve(statement.table()));
     this.sources = storage.sourceFiles().as(hdfsUser);
-    String place = context.locations().normalize(statement.path());
-    context.requireLocationAccess(AccessAction.READ, place);
+    String sourcePath = context.locations().normalize(statement.path());
+    context.requireLocationAccess(AccessAction.READ, sourcePath);
     this.table = context.tableToLoad(context.resolve(statement.table()));
     table.requireNotIceberg("LOAD DATA");
-    this.paths = filterReadable(sources.expandGlob(place));
-    if (!paths.equals(List.of(place))) {
+    this.paths = filterReadable(sources.expandGlob(sourcePath));
+    if (!paths.equals(List.of(sourcePath))) {
       paths.forEach(
           path ->
               context.requireLocationAccess(
@@ -113,11 +113,11 @@ final class LoadStatement {
               + " Invalid path ''"
               + statement.path()
               + "'': No files matching path "
-              + place);
+              + sourcePath);
     }
-    boolean onePlace = !table.isPartitioned() || !statement.partition().isEmpty();
+    boolean hasSingleTarget = !table.isPartitioned() || !statement.partition().isEmpty();
     this.removesSourceFiles =
-        onePlace
+        hasSingleTarget
             && table.buckets().isEmpty()
             && statement.format().isEmpty()
             && !sourceListing.hasSubdirectories()
@@ -236,11 +236,11 @@ final class LoadStatement {
    * Checks the files after they were moved to the staging directory, where nobody else can change
    * them.
    */
-  private List<WrittenFile> checkStagedFiles(List<String> taken, String partition) {
+  private List<WrittenFile> checkStagedFiles(List<String> stagedPaths, String partition) {
     List<SourceFile> files = new ArrayList<>();
-    for (int i = 0; i < taken.size(); i++) {
+    for (int i = 0; i < stagedPaths.size(); i++) {
       SourceFile file = sourceListing.files().get(i);
-      files.add(new SourceFile(taken.get(i), file.name(), file.bytes()));
+      files.add(new SourceFile(stagedPaths.get(i), file.name(), file.bytes()));
     }
     Map<String, Long> rows = sources.check(files, table.storage().inputFormat());
     List<WrittenFile> written = new ArrayList<>();

@@ -32,27 +32,28 @@ final class PlanDisclosure {
    * @throws NyalaException ACCESS_DENIED, with a message that names none of the tables
    */
   static void requireVisible(Analysis analysis, PlannedQuery planned, PlannerContext context) {
-    Set<TableName> named =
+    Set<TableName> tablesInStatement =
         analysis.tables().stream().map(ReadTable::name).collect(Collectors.toSet());
-    Set<Integer> ofPolicies = ReadSummary.hiddenNodes(planned);
-    List<SecurableObject> read = new ArrayList<>();
+    Set<Integer> policyNodes = ReadSummary.hiddenNodes(planned);
+    List<SecurableObject> objectsInPlan = new ArrayList<>();
     for (PlannedScan scan : planned.scans()) {
       TableName name = scan.table().name();
-      if (!named.contains(name) && !ofPolicies.contains(scan.nodeId())) {
-        read.add(new TableObject(name.database(), name.table()));
+      if (!tablesInStatement.contains(name) && !policyNodes.contains(scan.nodeId())) {
+        objectsInPlan.add(new TableObject(name.database(), name.table()));
         for (Column column : scan.table().allColumns()) {
-          read.add(new ColumnObject(name.database(), name.table(), column.name()));
+          objectsInPlan.add(new ColumnObject(name.database(), name.table(), column.name()));
         }
       }
     }
     for (ReadTable table : analysis.belowViews()) {
       TableName name = table.name();
-      read.add(new TableObject(name.database(), name.table()));
+      objectsInPlan.add(new TableObject(name.database(), name.table()));
       for (String column : table.columns()) {
-        read.add(new ColumnObject(name.database(), name.table(), column));
+        objectsInPlan.add(new ColumnObject(name.database(), name.table(), column));
       }
     }
-    if (context.accessControl().visible(context.access(), read).size() < read.size()) {
+    if (context.accessControl().visible(context.access(), objectsInPlan).size()
+        < objectsInPlan.size()) {
       throw HiveErrors.accessDenied(
           context.access().identity().user(),
           "may not see this plan: it shows tables or columns inside of a view that this user"

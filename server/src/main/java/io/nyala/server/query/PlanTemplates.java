@@ -54,10 +54,10 @@ final class PlanTemplates {
   /**
    * Returns the plan of a template, filled with the constants of this text.
    *
-   * @param again looks up a key in the plan cache, with all of its checks
+   * @param cacheLookup looks up a key in the plan cache, with all of its checks
    */
   Optional<PlanCache.Entry> lookUp(
-      PlanCache.Key key, Function<PlanCache.Key, Optional<PlanCache.Entry>> again) {
+      PlanCache.Key key, Function<PlanCache.Key, Optional<PlanCache.Entry>> cacheLookup) {
     Optional<TextConstants> text = constants(key);
     if (text.isEmpty()) {
       return Optional.empty();
@@ -69,7 +69,7 @@ final class PlanTemplates {
     BitSet free = shape == null ? null : shape.freeConstants();
     return free == null
         ? Optional.empty()
-        : again
+        : cacheLookup
             .apply(key.withText(text.get().without(free)))
             .map(
                 entry -> entry.withPlan(PlanTemplate.filled(entry.planned(), text.get().values())));
@@ -112,9 +112,9 @@ final class PlanTemplates {
       return;
     }
     BitSet different = differingPositions(before.values(), text.values());
-    BitSet bound = (BitSet) different.clone();
-    bound.andNot(free);
-    if (different.isEmpty() || !bound.isEmpty()) {
+    BitSet differingFixedConstants = (BitSet) different.clone();
+    differingFixedConstants.andNot(free);
+    if (different.isEmpty() || !differingFixedConstants.isEmpty()) {
       return;
     }
     PlanTemplate.of(

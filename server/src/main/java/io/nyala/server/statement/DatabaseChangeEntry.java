@@ -27,8 +27,8 @@ public final class DatabaseChangeEntry<C extends DatabaseChange>
   }
 
   /** Sets the handler and adds the entry to the table. */
-  public void handle(DatabaseChangeHandler<C> compiling) {
-    handler = compiling;
+  public void handle(DatabaseChangeHandler<C> changeHandler) {
+    handler = changeHandler;
     register();
   }
 

@@ -135,16 +135,16 @@ public final class HiveSettings {
    * Parses a time in the syntax of Hive's settings: a number with or without a unit. Returns empty
    * for any other text.
    *
-   * @param otherwise unit of a number without a unit
+   * @param defaultUnit unit of a number without a unit
    */
-  static Optional<Duration> parseTime(String text, TemporalUnit otherwise) {
+  static Optional<Duration> parseTime(String text, TemporalUnit defaultUnit) {
     Matcher time = TIME_PATTERN.matcher(text.strip().toLowerCase(Locale.ROOT));
     if (!time.matches()) {
       return Optional.empty();
     }
     TemporalUnit unit =
         switch (time.group(2)) {
-          case "" -> otherwise;
+          case "" -> defaultUnit;
           case "d", "day", "days" -> ChronoUnit.DAYS;
           case "h", "hour", "hours" -> ChronoUnit.HOURS;
           case "m", "min", "minute", "minutes" -> ChronoUnit.MINUTES;

@@ -36,7 +36,7 @@ public final class SessionSettings {
   private static final long MAX_TOTAL_CHARACTERS = 1 << 20;
 
   /** Maps Hive's legacy ORC keys to the keys that ORC's OrcConf treats as equivalent. */
-  private static final Map<String, String> OLD_KEYS =
+  private static final Map<String, String> LEGACY_ORC_KEYS =
       Map.ofEntries(
           Map.entry("hive.exec.orc.default.compress", "orc.compress"),
           Map.entry("hive.exec.orc.default.buffer.size", "orc.compress.size"),
@@ -152,9 +152,9 @@ public final class SessionSettings {
   }
 
   private static void check(String key, String value) {
-    Optional<SessionSetting> known = SessionSetting.find(key);
-    if (known.isPresent()) {
-      known.get().check(value);
+    Optional<SessionSetting> setting = SessionSetting.find(key);
+    if (setting.isPresent()) {
+      setting.get().check(value);
     } else if (key.startsWith("nyala.")) {
       throw HiveErrors.invalidSetting("hive configuration " + key + " does not exists.");
     } else if (isRestricted(key)) {
@@ -169,13 +169,13 @@ public final class SessionSettings {
   }
 
   private static void requireWithinLimits(String key, String value, Map<String, String> settings) {
-    long others =
+    long otherSettingsCharacters =
         settings.entrySet().stream()
             .filter(setting -> !setting.getKey().equals(key))
             .mapToLong(setting -> size(setting.getKey(), setting.getValue()))
             .sum();
     if (key.length() + value.length() > MAX_SETTING_CHARACTERS
-        || others + size(key, value) > MAX_TOTAL_CHARACTERS
+        || otherSettingsCharacters + size(key, value) > MAX_TOTAL_CHARACTERS
         || (settings.size() >= MAX_KEYS && !settings.containsKey(key))) {
       throw HiveErrors.invalidSetting(
           "a session can have at most "
@@ -195,12 +195,12 @@ public final class SessionSettings {
 
   /** Resets settings to their defaults; all settings if no key is given. */
   public void reset(Iterable<String> keys) {
-    boolean any = false;
+    boolean hasKeys = false;
     for (String key : keys) {
-      any = true;
+      hasKeys = true;
       remove(storedKey(key));
     }
-    if (!any) {
+    if (!hasKeys) {
       List.copyOf(values.keySet()).forEach(this::remove);
     }
   }
@@ -220,7 +220,7 @@ public final class SessionSettings {
    */
   private static String storedKey(String name) {
     String key = name.startsWith(HIVECONF_PREFIX) ? name.substring(HIVECONF_PREFIX.length()) : name;
-    return OLD_KEYS.getOrDefault(key, key);
+    return LEGACY_ORC_KEYS.getOrDefault(key, key);
   }
 
   public String text(SessionSetting setting) {

@@ -50,7 +50,7 @@ public record StatementContext(
   @FunctionalInterface
   public interface PathFinder {
     /** Returns the first path below a location that the predicate accepts. */
-    Optional<String> find(String location, Predicate<String> wanted);
+    Optional<String> find(String location, Predicate<String> matcher);
   }
 
   /** Returns the table that a name in the statement refers to. Temporary tables take precedence. */
@@ -84,14 +84,15 @@ public record StatementContext(
    * Requires a right on an object that the statement does not name itself, such as a table of a
    * database that is dropped.
    *
-   * @param place object or location that the statement names, used in the error message
-   * @throws NyalaException ACCESS_DENIED, with a message that names only {@code place}
+   * @param namedObject object or location that the statement names, used in the error message
+   * @throws NyalaException ACCESS_DENIED, with a message that names only {@code namedObject}
    */
-  public void requireOnContainedObject(String place, AccessAction action, SecurableObject object) {
+  public void requireOnContainedObject(
+      String namedObject, AccessAction action, SecurableObject object) {
     try {
       require(action, object);
     } catch (NyalaException e) {
-      throw e.code() == ErrorCode.ACCESS_DENIED ? accessDeniedError(action, place, e) : e;
+      throw e.code() == ErrorCode.ACCESS_DENIED ? accessDeniedError(action, namedObject, e) : e;
     }
   }
 
@@ -162,8 +163,8 @@ public record StatementContext(
     requireOverlappingTables(AccessAction.WRITE, location);
     // Probing a child path finds the tables that contain the whole directory, and ignores tables in
     // its subdirectories.
-    boolean ofTable = !overlappingTables.apply(location + "/_").isEmpty();
-    if (!ofTable
+    boolean isInsideTable = !overlappingTables.apply(location + "/_").isEmpty();
+    if (!isInsideTable
         && pathFinder.find(location, path -> isVisibleToReaders(location, path)).isPresent()) {
       requireLocation(location);
     }
@@ -201,17 +202,17 @@ public record StatementContext(
    * @throws NyalaException ACCESS_DENIED, with a message that names only the directory
    */
   private void requireContents(List<AccessAction> actions, String location) {
-    Optional<String> withheld =
+    Optional<String> deniedPath =
         pathFinder.find(
             location,
             path ->
                 !requests(actions, path).stream()
                     .allMatch(request -> accessControl.isAllowed(access, request)));
-    if (withheld.isPresent()) {
+    if (deniedPath.isPresent()) {
       AccessAction last = actions.get(actions.size() - 1);
       try {
         // records the refusal in the audit log
-        accessControl.require(access, requests(actions, withheld.get()));
+        accessControl.require(access, requests(actions, deniedPath.get()));
       } catch (NyalaException e) {
         throw e.code() == ErrorCode.ACCESS_DENIED ? accessDeniedError(last, location, e) : e;
       }

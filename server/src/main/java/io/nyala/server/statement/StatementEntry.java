@@ -65,19 +65,19 @@ public final class StatementEntry<S extends Statement> extends EntryFacts<S, Sta
    * Sets the handler of a statement that only reads or changes the catalog or the session, and adds
    * the entry to the table.
    */
-  public void handle(CatalogHandler<S> compiling) {
-    handleInScope((scope, statement) -> compiling.compile(scope.context(), statement));
+  public void handle(CatalogHandler<S> statementHandler) {
+    handleInScope((scope, statement) -> statementHandler.compile(scope.context(), statement));
   }
 
   /** Sets the handler and adds the entry to the table. */
-  public void handleInScope(StatementHandler<S> compiling) {
-    handler = compiling;
+  public void handleInScope(StatementHandler<S> statementHandler) {
+    handler = statementHandler;
     register();
   }
 
   CompiledStatement compile(StatementScope scope, Statement statement) {
     S typed = type().cast(statement);
-    rightsChecks.forEach(demand -> demand.accept(scope.context(), typed));
+    rightsChecks.forEach(check -> check.accept(scope.context(), typed));
     return Objects.requireNonNull(handler).compile(scope, typed);
   }
 
@@ -112,13 +112,13 @@ public final class StatementEntry<S extends Statement> extends EntryFacts<S, Sta
     }
 
     /** Sets the handler and adds the entry to the table. */
-    public void handle(TableHandler<S> compiling) {
+    public void handle(TableHandler<S> statementHandler) {
       entry.handle(
           (context, statement) -> {
             TableSnapshot table =
                 context.authorizedTable(action, context.resolve(name.apply(statement)));
-            rightsChecks.forEach(demand -> demand.accept(context, table));
-            return compiling.compile(context, table, statement);
+            rightsChecks.forEach(check -> check.accept(context, table));
+            return statementHandler.compile(context, table, statement);
           });
     }
   }

@@ -78,11 +78,11 @@ public final class TemporaryTables implements TemporaryNames {
    *
    * @param name current generated name
    * @param written new name for the user
-   * @param keptAs new generated name
+   * @param newGeneratedName new generated name
    */
-  public synchronized void rename(TableName name, TableName written, TableName keptAs) {
+  public synchronized void rename(TableName name, TableName written, TableName newGeneratedName) {
     remove(name);
-    generatedNames.put(written, keptAs);
+    generatedNames.put(written, newGeneratedName);
   }
 
   public synchronized boolean isEmpty() {
@@ -136,8 +136,8 @@ public final class TemporaryTables implements TemporaryNames {
    */
   public synchronized List<TableName> close() {
     closed = true;
-    List<TableName> left = List.copyOf(generatedNames.values());
+    List<TableName> remaining = List.copyOf(generatedNames.values());
     generatedNames.clear();
-    return left;
+    return remaining;
   }
 }

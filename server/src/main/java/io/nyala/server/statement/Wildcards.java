@@ -21,11 +21,13 @@ public final class Wildcards {
   }
 
   /**
-   * Compiles a pattern. @param runs the wildcard characters that match any sequence of characters
+   * Compiles a pattern. @param sequenceWildcards the wildcard characters that match any sequence of
+   * characters
    *
-   * @param singles the wildcard characters that match any single character
+   * @param characterWildcards the wildcard characters that match any single character
    */
-  public static Wildcards of(String text, String runs, String singles, boolean ignoreCase) {
+  public static Wildcards of(
+      String text, String sequenceWildcards, String characterWildcards, boolean ignoreCase) {
     int[] characters = codePoints(text, ignoreCase);
     int[] pattern = new int[characters.length];
     int length = 0;
@@ -33,8 +35,8 @@ public final class Wildcards {
       int c = characters[i];
       if (c == '\\' && i + 1 < characters.length) {
         pattern[length++] = characters[++i];
-      } else if (runs.indexOf(c) < 0) {
-        pattern[length++] = singles.indexOf(c) >= 0 ? ANY_CHARACTER : c;
+      } else if (sequenceWildcards.indexOf(c) < 0) {
+        pattern[length++] = characterWildcards.indexOf(c) >= 0 ? ANY_CHARACTER : c;
       } else if (length == 0 || pattern[length - 1] != ANY_SEQUENCE) {
         // consecutive sequence wildcards are equivalent to one
         pattern[length++] = ANY_SEQUENCE;
@@ -50,30 +52,30 @@ public final class Wildcards {
   /** Returns whether the pattern matches the whole name. */
   public boolean matches(String name) {
     int[] text = codePoints(name, ignoreCase);
-    int at = 0;
-    int next = 0;
+    int textIndex = 0;
+    int patternIndex = 0;
     // Pattern position of the last sequence wildcard. After a mismatch, matching backtracks and
     // lets this wildcard consume one more character.
-    int run = -1;
-    int taken = 0;
-    while (at < text.length) {
-      if (next < pattern.length && pattern[next] == ANY_SEQUENCE) {
-        run = next++;
-        taken = at;
-      } else if (next < pattern.length
-          && (pattern[next] == ANY_CHARACTER || pattern[next] == text[at])) {
-        next++;
-        at++;
-      } else if (run >= 0) {
-        next = run + 1;
-        at = ++taken;
+    int lastWildcardIndex = -1;
+    int wildcardMatchEnd = 0;
+    while (textIndex < text.length) {
+      if (patternIndex < pattern.length && pattern[patternIndex] == ANY_SEQUENCE) {
+        lastWildcardIndex = patternIndex++;
+        wildcardMatchEnd = textIndex;
+      } else if (patternIndex < pattern.length
+          && (pattern[patternIndex] == ANY_CHARACTER || pattern[patternIndex] == text[textIndex])) {
+        patternIndex++;
+        textIndex++;
+      } else if (lastWildcardIndex >= 0) {
+        patternIndex = lastWildcardIndex + 1;
+        textIndex = ++wildcardMatchEnd;
       } else {
         return false;
       }
     }
-    while (next < pattern.length && pattern[next] == ANY_SEQUENCE) {
-      next++;
+    while (patternIndex < pattern.length && pattern[patternIndex] == ANY_SEQUENCE) {
+      patternIndex++;
     }
-    return next == pattern.length;
+    return patternIndex == pattern.length;
   }
 }

@@ -78,13 +78,13 @@ final class StorageChanges {
           context,
           table,
           partition,
-          now -> {
+          current -> {
             throw new NyalaException(
                 ErrorCode.NOT_SUPPORTED,
                 "ALTER TABLE … PARTITION … INTO n BUCKETS is not supported");
           });
     }
-    BucketSpec now =
+    BucketSpec current =
         table
             .buckets()
             .orElseThrow(
@@ -94,7 +94,7 @@ final class StorageChanges {
                         "Table "
                             + table.name()
                             + " has no buckets; use CLUSTERED BY (…) INTO n BUCKETS"));
-    return changeBuckets(context, table, Optional.of(now.withCount(set.count())));
+    return changeBuckets(context, table, Optional.of(current.withCount(set.count())));
   }
 
   CompiledStatement setSerdeProperties(
@@ -106,10 +106,10 @@ final class StorageChanges {
         context,
         table,
         partition,
-        now -> {
+        current -> {
           Map<String, String> properties =
               AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
-          requireSupported(table, now, properties);
+          requireSupported(table, current, properties);
           return edits -> edits.addSerdeProperties(properties);
         });
   }
@@ -120,7 +120,7 @@ final class StorageChanges {
       List<PartitionKey> partition,
       UnsetSerdeProperties unset) {
     return alter(
-        context, table, partition, now -> edits -> edits.removeSerdeProperties(unset.keys()));
+        context, table, partition, current -> edits -> edits.removeSerdeProperties(unset.keys()));
   }
 
   CompiledStatement setSerde(
@@ -129,13 +129,13 @@ final class StorageChanges {
         context,
         table,
         partition,
-        now -> {
+        current -> {
           requireNotOrc(
-              now,
+              current,
               "Changing SerDe (from OrcSerde) is not supported for table "
                   + table.name()
                   + ". File format may be incompatible");
-          StorageFormat format = textFormat(now, set);
+          StorageFormat format = formatWithSerde(current, set);
           Map<String, String> properties =
               AvroSchemaColumns.authorizeSchemaUrl(context, set.properties());
           requireSupported(table, format, properties);
@@ -152,14 +152,15 @@ final class StorageChanges {
         context,
         table,
         partition,
-        now -> {
-          StorageFormat asked = format(set.storage());
+        current -> {
+          StorageFormat requested = format(set.storage());
           StorageFormat format =
-              asked.withTableParameters(
-                  AvroSchemaColumns.authorizeSchemaUrl(context, asked.serdeProperties()));
+              requested.withTableParameters(
+                  AvroSchemaColumns.authorizeSchemaUrl(context, requested.serdeProperties()));
           if (format.kind() != StorageFormat.Kind.ORC) {
             requireNotOrc(
-                now, "Changing file format (from ORC) is not supported for table " + table.name());
+                current,
+                "Changing file format (from ORC) is not supported for table " + table.name());
           }
           return edits -> edits.setFormat(format);
         });
@@ -171,7 +172,7 @@ final class StorageChanges {
         context,
         table,
         partition,
-        now -> {
+        current -> {
           NewTable.Skew skew = TableClauses.toSkew(set, table.columns());
           return edits -> edits.setSkew(skew.columns(), skew.values(), false);
         });
@@ -186,7 +187,7 @@ final class StorageChanges {
         context,
         table,
         partition,
-        now -> {
+        current -> {
           Map<List<String>, String> locations = skewedLocations(context, set);
           return edits -> edits.addSkewedLocations(locations);
         });
@@ -197,7 +198,7 @@ final class StorageChanges {
    * no validation.
    */
   <C> TableChangeHandler<C> edit(Consumer<StorageEdits> edit) {
-    return (context, table, partition, change) -> alter(context, table, partition, now -> edit);
+    return (context, table, partition, change) -> alter(context, table, partition, current -> edit);
   }
 
   /**
@@ -255,9 +256,9 @@ final class StorageChanges {
     return locations;
   }
 
-  private static void requireNotOrc(StorageFormat now, String what) {
-    if (StorageFormats.kindOfFiles(now) == StorageFormat.Kind.ORC) {
-      throw HiveErrors.ddlTask(ErrorCode.SEMANTIC_ERROR, what);
+  private static void requireNotOrc(StorageFormat current, String message) {
+    if (StorageFormats.kindOfFiles(current) == StorageFormat.Kind.ORC) {
+      throw HiveErrors.ddlTask(ErrorCode.SEMANTIC_ERROR, message);
     }
   }
 
@@ -265,12 +266,12 @@ final class StorageChanges {
    * Returns the storage format that results from SET SERDE. SET SERDE keeps the input and output
    * formats, so only serdes for the same kind of files can replace each other.
    */
-  private static StorageFormat textFormat(StorageFormat now, SetSerde set) {
+  private static StorageFormat formatWithSerde(StorageFormat current, SetSerde set) {
     return switch (set.serde()) {
       case StorageFormats.OPEN_CSV -> StorageFormats.csv(set.properties());
       case StorageFormats.LAZY_SIMPLE -> StorageFormats.text(set.properties());
       default ->
-          FileFormat.ofSerde(set.serde(), Optional.of(now.inputFormat()))
+          FileFormat.ofSerde(set.serde(), Optional.of(current.inputFormat()))
               .orElseThrow(
                   () ->
                       new NyalaException(
@@ -278,9 +279,9 @@ final class StorageChanges {
                           "SET SERDE '"
                               + set.serde()
                               + "' is not supported for files of "
-                              + now.inputFormat()
+                              + current.inputFormat()
                               + "; use SET FILEFORMAT"))
-              .with(now.serdeProperties());
+              .with(current.serdeProperties());
     };
   }
 

@@ -39,10 +39,10 @@ final class TableProperties {
   static void requireNoFileMove(
       TableSnapshot table, Collection<String> keys, Map<String, String> values) {
     for (String key : keys) {
-      boolean wanted = "true".equalsIgnoreCase(values.get(key));
+      boolean isSetToTrue = "true".equalsIgnoreCase(values.get(key));
       if (key.equalsIgnoreCase("EXTERNAL")
-          ? !wanted
-          : wanted && key.equalsIgnoreCase("TRANSLATED_TO_EXTERNAL")) {
+          ? !isSetToTrue
+          : isSetToTrue && key.equalsIgnoreCase("TRANSLATED_TO_EXTERNAL")) {
         throw ImpersonationErrors.movedByMetastore("TBLPROPERTIES ('" + key + "')", table.name());
       }
     }
@@ -68,8 +68,9 @@ final class TableProperties {
       requireStillTransactional(table, keys, values);
     }
     for (String key : keys) {
-      boolean same = values.containsKey(key) && values.get(key).equals(table.parameters().get(key));
-      if (UNCHANGEABLE_KEYS.contains(key) && !same) {
+      boolean isUnchanged =
+          values.containsKey(key) && values.get(key).equals(table.parameters().get(key));
+      if (UNCHANGEABLE_KEYS.contains(key) && !isUnchanged) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "The table property '" + key + "' of " + table.name() + " cannot be changed");
@@ -88,10 +89,12 @@ final class TableProperties {
       String stored = table.parameters().get(key.toLowerCase(Locale.ROOT));
       boolean external =
           key.equalsIgnoreCase("EXTERNAL") && "true".equalsIgnoreCase(values.get(key));
-      boolean ofKind =
+      boolean isTransactionalKey =
           key.equalsIgnoreCase(TransactionalChoice.TRANSACTIONAL)
               || key.equalsIgnoreCase(TransactionalChoice.KIND_PROPERTY);
-      if (external || (ofKind && !(stored != null && stored.equalsIgnoreCase(values.get(key))))) {
+      if (external
+          || (isTransactionalKey
+              && !(stored != null && stored.equalsIgnoreCase(values.get(key))))) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "The table property '"

@@ -62,7 +62,7 @@ final class TransactionalConversion {
   CompiledStatement compile(
       StatementContext context,
       TableSnapshot table,
-      Transactions wanted,
+      Transactions requestedKind,
       Map<String, @Nullable String> properties) {
     if (TemporaryMetastore.keeps(table.name())) {
       throw TransactionalChoice.temporaryTableError(table.name());
@@ -79,7 +79,7 @@ final class TransactionalConversion {
         : !external.equalsIgnoreCase("false")) {
       throw TransactionalChoice.externalTableError(table.name(), "also set 'EXTERNAL'='FALSE'");
     }
-    if (wanted == Transactions.INSERT_ONLY) {
+    if (requestedKind == Transactions.INSERT_ONLY) {
       throw notConvertible(table, "only full ACID tables keep the existing files");
     }
     return changes.withExclusiveLock(context, table, () -> convert(context, table, properties));
@@ -139,18 +139,18 @@ final class TransactionalConversion {
 
   /** Returns the new paths of those files of one directory that do not have Hive's names. */
   private static Map<Path, Path> planRenames(TableSnapshot table, List<DataFile> files) {
-    Set<String> taken = new HashSet<>();
-    files.forEach(file -> taken.add(file.name()));
+    Set<String> usedNames = new HashSet<>();
+    files.forEach(file -> usedNames.add(file.name()));
     Map<Path, Path> renames = new LinkedHashMap<>();
     int copy = 0;
     for (DataFile file : files) {
-      int named = BucketFileNames.bucketOf(file.name()).orElse(MAX_BUCKETS);
-      if (named >= MAX_BUCKETS || !HIVE_FILE_NAME.matcher(file.name()).matches()) {
-        int bucket = table.buckets().isPresent() ? named : 0;
+      int bucketInName = BucketFileNames.bucketOf(file.name()).orElse(MAX_BUCKETS);
+      if (bucketInName >= MAX_BUCKETS || !HIVE_FILE_NAME.matcher(file.name()).matches()) {
+        int bucket = table.buckets().isPresent() ? bucketInName : 0;
         String name;
         do {
           name = String.format(Locale.ROOT, "%06d_0_copy_%d", bucket, ++copy);
-        } while (!taken.add(name));
+        } while (!usedNames.add(name));
         Path from = new Path(file.path());
         renames.put(from, new Path(from.getParent(), name));
       }

@@ -78,7 +78,7 @@ final class UpdateStatistics {
     Column column = requireColumn(table, change.column().get().name());
     ColumnSummary summary = new GivenColumnStatistics(column, change.figures()).summary();
     String partition = partitionName(context, table, keys);
-    StatisticsDelta stated =
+    StatisticsDelta delta =
         new StatisticsDelta(partition, 0, Set.of(), Map.of(column.name(), summary));
     return changes.changeMetadata(
         context,
@@ -90,7 +90,7 @@ final class UpdateStatistics {
               partition,
               // before the write, so that no reader treats the new statistics as accurate
               CLEAR_ACCURACY_MARK);
-          writer.updateColumns(table, List.of(stated));
+          writer.updateColumns(table, List.of(delta));
           alter(
               context,
               table,
@@ -199,16 +199,16 @@ final class UpdateStatistics {
           0);
     }
 
-    private void requireOnly(String... known) {
+    private void requireOnly(String... allowedNames) {
       for (String name : values.keySet()) {
-        if (!List.of(known).contains(name)) {
+        if (!List.of(allowedNames).contains(name)) {
           throw ddlError(
               "Unknown stat "
                   + name
                   + "; columns of type "
                   + column.type().hiveName()
                   + " have "
-                  + String.join(", ", new TreeSet<>(List.of(known))));
+                  + String.join(", ", new TreeSet<>(List.of(allowedNames))));
         }
       }
     }

@@ -121,8 +121,9 @@ public final class FunctionStatements {
       context.require(CREATE, new FunctionObject(name.database, name.function));
     }
     List<String> jars = new ArrayList<>();
-    boolean added = statement.temporary() && statement.jars().isEmpty();
-    for (String jar : added ? context.session().temporaryFunctions().jars() : statement.jars()) {
+    boolean usesSessionJars = statement.temporary() && statement.jars().isEmpty();
+    for (String jar :
+        usesSessionJars ? context.session().temporaryFunctions().jars() : statement.jars()) {
       jars.add(jarAccess.requireReadable(context, jar));
     }
     if (!VALID_NAME.matcher(name.function).matches()) {
@@ -230,11 +231,11 @@ public final class FunctionStatements {
     return CatalogTask.rows(
         TextRows.schema("tab_name"),
         rows -> {
-          Optional<FunctionDefinition> known = builtIn.find(text);
-          if (known.isPresent()) {
-            known.get().documentation().summary().lines().forEach(rows::add);
+          Optional<FunctionDefinition> builtInFunction = builtIn.find(text);
+          if (builtInFunction.isPresent()) {
+            builtInFunction.get().documentation().summary().lines().forEach(rows::add);
             if (statement.extended()) {
-              known.get().documentation().extended().lines().forEach(rows::add);
+              builtInFunction.get().documentation().extended().lines().forEach(rows::add);
               rows.add("Function type:BUILTIN");
             }
             return;

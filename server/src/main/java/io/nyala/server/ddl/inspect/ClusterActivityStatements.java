@@ -80,8 +80,8 @@ final class ClusterActivityStatements {
               locks.list(database, table.map(TableName::table)).stream()
                   .filter(lock -> partition.isEmpty() || lock.partition().equals(partition))
                   .toList();
-          Set<SecurableObject> shown = new HashSet<>();
-          shown.addAll(
+          Set<SecurableObject> visibleObjects = new HashSet<>();
+          visibleObjects.addAll(
               context
                   .accessControl()
                   .visible(
@@ -91,7 +91,7 @@ final class ClusterActivityStatements {
                           .map(lock -> new TableObject(lock.database(), lock.table().get()))
                           .distinct()
                           .toList()));
-          shown.addAll(
+          visibleObjects.addAll(
               context
                   .accessControl()
                   .visible(
@@ -101,10 +101,10 @@ final class ClusterActivityStatements {
                           .map(lock -> new DatabaseObject(lock.database()))
                           .distinct()
                           .toList()));
-          boolean others = TransactionStatements.seesOtherUsers(context);
+          boolean seesOtherUsers = TransactionStatements.seesOtherUsers(context);
           Map<TableName, Boolean> partitions = new HashMap<>();
           found.stream()
-              .filter(lock -> shown.contains(lockedObject(lock)))
+              .filter(lock -> visibleObjects.contains(lockedObject(lock)))
               .filter(
                   lock ->
                       lock.partition().isEmpty()
@@ -112,7 +112,9 @@ final class ClusterActivityStatements {
                               new TableName(lock.database(), lock.table().orElseThrow()),
                               name -> seesPartitions(context, name)))
               .forEach(
-                  lock -> rows.add(formatRow(lock, others || context.user().equals(lock.user()))));
+                  lock ->
+                      rows.add(
+                          formatRow(lock, seesOtherUsers || context.user().equals(lock.user()))));
         });
   }
 

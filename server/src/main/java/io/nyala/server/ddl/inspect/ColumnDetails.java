@@ -30,21 +30,21 @@ final class ColumnDetails {
    * Adds the rows that describe one column. @param partition the partition to describe; empty for
    * the whole table
    *
-   * @param mayKnow false if a policy hides rows or values from the user; the statistics are then
-   *     left out
+   * @param maySeeStatistics false if a policy hides rows or values from the user; the statistics
+   *     are then left out
    */
   void write(
       TableSnapshot table,
       Column column,
       Collection<PartitionSnapshot> all,
       Optional<PartitionSnapshot> partition,
-      boolean mayKnow,
+      boolean maySeeStatistics,
       TextRows rows) {
     Collection<PartitionSnapshot> partitions =
         partition.isPresent() ? List.of(partition.get()) : all;
     boolean key = table.partitionColumns().contains(column);
     @Nullable ColumnSummary summary = null;
-    if (mayKnow) {
+    if (maySeeStatistics) {
       summary =
           key
               ? summarizePartitionValues(table.partitionColumns().indexOf(column), partitions)
@@ -55,7 +55,7 @@ final class ColumnDetails {
     addStatisticsRows(column, summary, rows);
     rows.add("bit_vector", "");
     rows.add("comment", column.comment().isEmpty() ? "from deserializer" : column.comment());
-    if (mayKnow && partition.isEmpty()) {
+    if (maySeeStatistics && partition.isEmpty()) {
       rows.add(
           StatisticsStore.ACCURATE,
           TableDetails.escapeAndPad(accuracyText(table, column, partitions, key)));
@@ -65,20 +65,22 @@ final class ColumnDetails {
   private static void addStatisticsRows(
       Column column, @Nullable ColumnSummary summary, TextRows rows) {
     TypeKind kind = column.type().kind();
-    boolean flag = kind == TypeKind.BOOLEAN;
+    boolean isBoolean = kind == TypeKind.BOOLEAN;
     boolean text = column.type().isCharacter() || kind == TypeKind.BINARY;
-    boolean counted = !flag && kind != TypeKind.BINARY;
+    boolean hasDistinctCount = !isBoolean && kind != TypeKind.BINARY;
     rows.add("min", summary == null ? "" : formatValue(column, summary.low()));
     rows.add("max", summary == null ? "" : formatValue(column, summary.high()));
     rows.add("num_nulls", summary == null ? "" : formatCount(summary.nulls()));
-    rows.add("distinct_count", summary == null || !counted ? "" : formatCount(summary.distinct()));
+    rows.add(
+        "distinct_count",
+        summary == null || !hasDistinctCount ? "" : formatCount(summary.distinct()));
     rows.add(
         "avg_col_len", summary == null || !text ? "" : Double.toString(summary.averageLength()));
     rows.add("max_col_len", summary == null || !text ? "" : formatCount(summary.maxLength()));
-    rows.add("num_trues", summary == null || !flag ? "" : formatCount(summary.trues()));
+    rows.add("num_trues", summary == null || !isBoolean ? "" : formatCount(summary.trues()));
     rows.add(
         "num_falses",
-        summary == null || !flag
+        summary == null || !isBoolean
             ? ""
             : formatCount(summary.rows() - summary.nulls() - summary.trues()));
   }
@@ -107,7 +109,7 @@ final class ColumnDetails {
     if (!table.isPartitioned()) {
       return table.parameters().getOrDefault(StatisticsStore.ACCURATE, "{}");
     }
-    boolean known =
+    boolean isAccurate =
         key
             || partitions.stream()
                 .allMatch(
@@ -115,6 +117,6 @@ final class ColumnDetails {
                         AccurateStatistics.of(partition.parameters())
                             .columns()
                             .contains(column.name()));
-    return known ? "{\"COLUMN_STATS\":{\"" + column.name() + "\":\"true\"}}" : "{}";
+    return isAccurate ? "{\"COLUMN_STATS\":{\"" + column.name() + "\":\"true\"}}" : "{}";
   }
 }

@@ -74,7 +74,7 @@ final class CompactionList {
   }
 
   CompiledStatement compile(StatementContext context, ShowCompactions statement) {
-    Predicate<ShowCompactResponseElement> wanted =
+    Predicate<ShowCompactResponseElement> isSelected =
         authorizedScopeFilter(context, statement)
             .and(request -> matches(statement.filter(), request));
     Comparator<String[]> order = rowComparator(statement.order());
@@ -83,7 +83,7 @@ final class CompactionList {
         rows -> {
           Map<TableName, Disclosure> tables = new HashMap<>();
           queue.list().stream()
-              .filter(wanted)
+              .filter(isSelected)
               .flatMap(
                   request -> {
                     Disclosure shown =
@@ -188,8 +188,8 @@ final class CompactionList {
     return value == null ? EMPTY_CELL : value;
   }
 
-  private static String numberCell(boolean known, long value) {
-    return known ? Long.toString(value) : EMPTY_CELL;
+  private static String numberCell(boolean isSet, long value) {
+    return isSet ? Long.toString(value) : EMPTY_CELL;
   }
 
   /** Returns the first part of an id of the form {@code host-thread}. */

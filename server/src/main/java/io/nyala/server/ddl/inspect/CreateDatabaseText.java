@@ -25,15 +25,15 @@ final class CreateDatabaseText {
     }
     if (!database.parameters().isEmpty()) {
       lines.add("WITH DBPROPERTIES (");
-      int left = database.parameters().size();
+      int remaining = database.parameters().size();
       for (Map.Entry<String, String> pair : new TreeMap<>(database.parameters()).entrySet()) {
-        left--;
+        remaining--;
         lines.add(
             "  "
                 + CreateTableText.quote(pair.getKey())
                 + "="
                 + CreateTableText.quote(pair.getValue())
-                + (left > 0 ? ", " : ")"));
+                + (remaining > 0 ? ", " : ")"));
       }
     }
     return lines;

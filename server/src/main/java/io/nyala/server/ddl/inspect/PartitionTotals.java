@@ -24,14 +24,14 @@ final class PartitionTotals {
     Map<String, String> totals = new TreeMap<>();
     totals.put("numPartitions", Integer.toString(partitions.size()));
     for (String name : SUMMED_PARAMETERS) {
-      List<Long> known =
+      List<Long> values =
           partitions.stream()
               .map(partition -> partition.parameters().getOrDefault(name, ""))
               .filter(value -> value.matches("[0-9]{1,18}"))
               .map(Long::valueOf)
               .toList();
-      if (!known.isEmpty()) {
-        totals.put(name, Long.toString(known.stream().mapToLong(Long::longValue).sum()));
+      if (!values.isEmpty()) {
+        totals.put(name, Long.toString(values.stream().mapToLong(Long::longValue).sum()));
       }
     }
     if (!partitions.isEmpty()

@@ -71,15 +71,15 @@ final class ShowTableExtended {
                   .filter(pattern::matches)
                   .map(table -> new TableObject(database, table))
                   .toList();
-          Set<String> shown = new TreeSet<>();
+          Set<String> visibleTables = new TreeSet<>();
           context
               .accessControl()
               .visible(context.access(), found)
-              .forEach(table -> shown.add(table.table()));
+              .forEach(table -> visibleTables.add(table.table()));
           context.session().temporaryTables().namesIn(database).stream()
               .filter(pattern::matches)
-              .forEach(shown::add);
-          for (String table : shown) {
+              .forEach(visibleTables::add);
+          for (String table : visibleTables) {
             context
                 .snapshot()
                 .table(context.session().temporaryTables().resolve(new TableName(database, table)))
@@ -93,7 +93,7 @@ final class ShowTableExtended {
       TableSnapshot table,
       Optional<PartitionSnapshot> partition,
       TextRows rows) {
-    boolean whole = context.readsAllUnchanged(table);
+    boolean canReadAllRows = context.readsAllUnchanged(table);
     StorageFormat storage = partition.map(PartitionSnapshot::storage).orElse(table.storage());
     rows.add("tableName:" + table.name().table());
     rows.add("owner:" + table.owner());
@@ -101,7 +101,7 @@ final class ShowTableExtended {
     if (table.isView()) {
       rows.add("location:null");
     } else {
-      rows.add("location:" + (whole ? location : "unknown"));
+      rows.add("location:" + (canReadAllRows ? location : "unknown"));
     }
     rows.add("inputformat:" + storage.inputFormat());
     rows.add("outputformat:" + storage.outputFormat());
@@ -114,7 +114,7 @@ final class ShowTableExtended {
                     "partition_columns", visibleColumns(context, table, table.partitionColumns()))
                 : ""));
     if (!table.isView()) {
-      addFileRows(context, table, partition, whole, rows);
+      addFileRows(context, table, partition, canReadAllRows, rows);
     }
     rows.add("");
   }
@@ -123,11 +123,11 @@ final class ShowTableExtended {
       StatementContext context,
       TableSnapshot table,
       Optional<PartitionSnapshot> partition,
-      boolean whole,
+      boolean canReadAllRows,
       TextRows rows) {
     DirectorySummary summary =
         new DirectorySummary(hdfs.as(context.snapshot().hdfsUser(table.name())));
-    boolean known = whole && summarize(context, table, partition, summary);
+    boolean known = canReadAllRows && summarize(context, table, partition, summary);
     addNumberRow(rows, "totalNumberFiles", known, summary::files);
     addNumberRow(rows, "totalFileSize", known, summary::bytes);
     addNumberRow(rows, "maxFileSize", known, summary::largestFileBytes);

@@ -42,12 +42,12 @@ final class TransactionStatements {
   }
 
   CompiledStatement show(StatementContext context) {
-    boolean all = seesOtherUsers(context);
+    boolean seesAllUsers = seesOtherUsers(context);
     return CatalogTask.rows(
         TextRows.schema("txnid", "state", "startedtime", "lastheartbeattime", "user", "host"),
         rows ->
             transactions.get().stream()
-                .filter(transaction -> all || context.user().equals(transaction.user()))
+                .filter(transaction -> seesAllUsers || context.user().equals(transaction.user()))
                 .forEach(
                     transaction ->
                         rows.add(

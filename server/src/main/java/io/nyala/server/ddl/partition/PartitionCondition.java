@@ -91,8 +91,8 @@ public final class PartitionCondition {
       case "isnull", "isnotnull" -> {
         int tested =
             partitionColumnIndex(arguments.get(0)).orElseThrow(() -> unsupportedExpression(call));
-        boolean wanted = call.name().equals("isnull");
-        yield partition -> (partition.values().get(tested).value() == null) == wanted;
+        boolean expected = call.name().equals("isnull");
+        yield partition -> (partition.values().get(tested).value() == null) == expected;
       }
       case "like" -> compileLike(call);
       case "=", "<>", "<", "<=", ">", ">=" ->
@@ -127,13 +127,13 @@ public final class PartitionCondition {
 
   private PartitionPredicate compileComparison(int index, String operator, SqlExpression constant) {
     Column column = table.partitionColumns().get(index);
-    Literal wanted = partitionSpecs.convertConstant(column, constant);
+    Literal expected = partitionSpecs.convertConstant(column, constant);
     return partition -> {
       Literal actual = partition.values().get(index);
-      if (actual.value() == null || wanted.value() == null) {
+      if (actual.value() == null || expected.value() == null) {
         return null;
       }
-      return PartitionSpecs.satisfies(actual, operator, wanted);
+      return PartitionSpecs.satisfies(actual, operator, expected);
     };
   }
 

@@ -54,13 +54,13 @@ final class PartitionDirectories {
     return directories.directoriesByName;
   }
 
-  private void discover(Path directory, List<@Nullable String> above) {
-    if (above.size() == keys.size()) {
-      String name = PartitionNames.name(keys.stream().map(Column::name).toList(), above);
-      directoriesByName.put(name, new PartitionDirectory(above, directory.toString()));
+  private void discover(Path directory, List<@Nullable String> parentValues) {
+    if (parentValues.size() == keys.size()) {
+      String name = PartitionNames.name(keys.stream().map(Column::name).toList(), parentValues);
+      directoriesByName.put(name, new PartitionDirectory(parentValues, directory.toString()));
       return;
     }
-    boolean any = false;
+    boolean hasEntries = false;
     RemoteIterator<LocatedFileStatus> entries = hdfs.listOrNull(directory);
     try {
       while (entries != null && entries.hasNext()) {
@@ -69,11 +69,11 @@ final class PartitionDirectories {
         if (DataFile.isHidden(path.getName())) {
           continue;
         }
-        any = true;
-        Column key = keys.get(above.size());
+        hasEntries = true;
+        Column key = keys.get(parentValues.size());
         String problem = whyNotAPartition(key, entry);
         if (problem == null) {
-          List<@Nullable String> values = new ArrayList<>(above);
+          List<@Nullable String> values = new ArrayList<>(parentValues);
           values.add(canonicalValue(key, path));
           discover(path, values);
         } else {
@@ -83,7 +83,7 @@ final class PartitionDirectories {
     } catch (IOException e) {
       throw HdfsAccess.failed("list", directory, e);
     }
-    if (!any && !above.isEmpty()) {
+    if (!hasEntries && !parentValues.isEmpty()) {
       failUnlessSkipping("MSCK is missing partition columns under " + directory);
     }
   }

@@ -165,11 +165,11 @@ public final class PartitionMoves {
       DirectoryMove move) {
     Path from = new Path(move.from());
     Path to = new Path(move.to());
-    boolean moves =
+    boolean shouldMoveDirectory =
         CatalogEditor.ownsData(table)
             && from.equals(files.qualify(table.location() + "/" + partition.name()))
             && files.statusOrNull(from) != null;
-    if (!moves) {
+    if (!shouldMoveDirectory) {
       editor.renamePartition(table, partition, values, partition.location());
       return;
     }
@@ -237,7 +237,7 @@ public final class PartitionMoves {
           "EXCHANGE PARTITION is not supported for transactional tables, which number their writes"
               + " separately");
     }
-    boolean same =
+    boolean isCompatible =
         source.isPartitioned()
             && !source.isView()
             && !source.isMaterializedView()
@@ -245,7 +245,7 @@ public final class PartitionMoves {
             && withoutComments(source.columns()).equals(withoutComments(target.columns()))
             && withoutComments(source.partitionColumns())
                 .equals(withoutComments(target.partitionColumns()));
-    if (!same) {
+    if (!isCompatible) {
       throw HiveErrors.semantic(
           ErrorCode.TABLES_DIFFER,
           "Tables have incompatible schemas and their partitions  cannot be exchanged.");

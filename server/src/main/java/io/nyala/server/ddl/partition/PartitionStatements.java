@@ -106,7 +106,7 @@ public final class PartitionStatements {
       }
       List<@Nullable String> values = partitionSpecs.fullSpecValues(table, definition.keys());
       added.add(new CatalogEditor.NewPartition(values, location));
-      location.ifPresent(place -> tags.add(TagPreservation.missingTags(context, place, table)));
+      location.ifPresent(path -> tags.add(TagPreservation.missingTags(context, path, table)));
     }
     return changes.withSharedLock(
         context,

@@ -98,12 +98,12 @@ final class RepairStatement {
       CatalogEditor editor) {
     moves.requireNoPendingMove(table.name());
     catalog.invalidate(table);
-    List<PartitionSnapshot> known = catalog.openSnapshot().partitions(table);
+    List<PartitionSnapshot> registeredPartitions = catalog.openSnapshot().partitions(table);
     Map<String, PartitionDirectories.PartitionDirectory> found =
         PartitionDirectories.find(hdfs, table, skipOthers);
     if (statement.add()) {
       Set<String> names = new HashSet<>();
-      known.forEach(partition -> names.add(partition.name()));
+      registeredPartitions.forEach(partition -> names.add(partition.name()));
       List<CatalogEditor.NewPartition> added = new ArrayList<>();
       found.forEach(
           (name, directory) -> {
@@ -117,7 +117,7 @@ final class RepairStatement {
     }
     if (statement.drop()) {
       List<String> dropped =
-          known.stream()
+          registeredPartitions.stream()
               .filter(partition -> hdfs.statusOrNull(new Path(partition.location())) == null)
               .map(PartitionSnapshot::name)
               .toList();

@@ -75,10 +75,10 @@ public final class AvroSchemaColumns {
     if (address.isEmpty()) {
       return properties;
     }
-    String place = context.locations().normalize(address.get());
-    context.requireLocationAccess(AccessAction.READ, place);
+    String schemaLocation = context.locations().normalize(address.get());
+    context.requireLocationAccess(AccessAction.READ, schemaLocation);
     Map<String, String> authorized = new HashMap<>(properties);
-    authorized.put(AvroTableSchema.URL, place);
+    authorized.put(AvroTableSchema.URL, schemaLocation);
     return authorized;
   }
 

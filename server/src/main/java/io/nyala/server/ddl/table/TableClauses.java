@@ -31,17 +31,17 @@ public final class TableClauses {
    */
   public static StorageFormat toStorageFormat(StorageClause clause) {
     String word = clause.fileFormat().orElse("TEXTFILE");
-    Optional<FileFormat> named = FileFormat.named(word);
-    Optional<String> given =
+    Optional<FileFormat> namedFormat = FileFormat.named(word);
+    Optional<String> effectiveSerde =
         clause.inputFormat().isPresent()
             ? clause.serde().or(() -> Optional.of(StorageFormats.LAZY_SIMPLE))
             : clause.serde();
-    if (given.isPresent() && named.isPresent()) {
-      String serde = given.get();
+    if (effectiveSerde.isPresent() && namedFormat.isPresent()) {
+      String serde = effectiveSerde.get();
       Optional<String> input =
           clause.inputFormat().isPresent() || clause.fileFormat().isEmpty()
               ? clause.inputFormat()
-              : named.map(FileFormat::inputFormat);
+              : namedFormat.map(FileFormat::inputFormat);
       return FileFormat.ofSerde(serde, input)
           .orElseThrow(
               () ->
@@ -54,7 +54,7 @@ public final class TableClauses {
                           + " is not supported"))
           .with(clause.serdeProperties());
     }
-    return named
+    return namedFormat
         .orElseThrow(
             () ->
                 new NyalaException(
@@ -99,14 +99,14 @@ public final class TableClauses {
   }
 
   /** Returns SKEWED BY as the catalog stores it, checked against the table's columns. */
-  public static NewTable.Skew toSkew(SetSkew set, List<Column> known) {
+  public static NewTable.Skew toSkew(SetSkew set, List<Column> tableColumns) {
     List<String> columns = set.columns().stream().map(column -> column.name()).toList();
     if (set.asDirectories()) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED, "SKEWED BY … STORED AS DIRECTORIES is not supported");
     }
     for (String column : columns) {
-      if (known.stream().noneMatch(other -> other.name().equals(column))) {
+      if (tableColumns.stream().noneMatch(other -> other.name().equals(column))) {
         throw HiveErrors.semantic(
             ErrorCode.INVALID_SKEW_COLUMN, "Invalid skewed column name: " + column + " ");
       }

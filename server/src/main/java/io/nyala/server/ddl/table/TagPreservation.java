@@ -28,15 +28,15 @@ public final class TagPreservation {
   /**
    * Returns the missing tags for the rows of a table that become available under another name.
    *
-   * @param own tags that the parameters of the target contain
+   * @param targetTags tags that the parameters of the target contain
    */
   public static Map<String, Set<String>> missingTags(
-      StatementContext context, TableSnapshot source, TableName target, TableTags own) {
+      StatementContext context, TableSnapshot source, TableName target, TableTags targetTags) {
     TagPolicies policies = context.accessControl().tags();
     Map<String, Set<String>> missing = new HashMap<>();
     for (Column column : source.allColumns()) {
       Set<String> needed = policies.of(source, column.name());
-      addTags(missing, column, policies.missing(needed, columnObject(target, column), own));
+      addTags(missing, column, policies.missing(needed, columnObject(target, column), targetTags));
     }
     return missing;
   }
@@ -68,7 +68,7 @@ public final class TagPreservation {
       List<String> locations,
       TableName target,
       List<Column> columns,
-      TableTags own) {
+      TableTags targetTags) {
     TagPolicies policies = context.accessControl().tags();
     Map<String, Set<String>> missing = new HashMap<>();
     Set<TableName> sources = new HashSet<>();
@@ -79,10 +79,11 @@ public final class TagPreservation {
       if (all.isEmpty()) {
         continue;
       }
-      boolean same = haveSameLeadingNames(columns, source.allColumns());
+      boolean haveSameColumns = haveSameLeadingNames(columns, source.allColumns());
       for (Column column : columns) {
-        Set<String> needed = same ? policies.of(source, column.name()) : all;
-        addTags(missing, column, policies.missing(needed, columnObject(target, column), own));
+        Set<String> needed = haveSameColumns ? policies.of(source, column.name()) : all;
+        addTags(
+            missing, column, policies.missing(needed, columnObject(target, column), targetTags));
       }
     }
     return missing;

@@ -77,8 +77,9 @@ public final class TransactionalChoice {
     Map<String, String> normalized = new HashMap<>();
     properties.forEach(
         (key, value) -> {
-          boolean ours = key.equalsIgnoreCase(TRANSACTIONAL) || key.equalsIgnoreCase(KIND_PROPERTY);
-          normalized.put(ours ? key.toLowerCase(Locale.ROOT) : key, value);
+          boolean isTransactionalKey =
+              key.equalsIgnoreCase(TRANSACTIONAL) || key.equalsIgnoreCase(KIND_PROPERTY);
+          normalized.put(isTransactionalKey ? key.toLowerCase(Locale.ROOT) : key, value);
         });
     return normalized;
   }

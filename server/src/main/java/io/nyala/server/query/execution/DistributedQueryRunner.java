@@ -79,7 +79,7 @@ public final class DistributedQueryRunner implements QueryRunner {
       ExecutionListener listener,
       CancellationToken cancellation) {
     RedactedProgress progress = RedactedProgress.of(plan, options.hiddenNodes());
-    Set<Integer> uncounted = RowCountRedaction.of(plan, options.hiddenNodes());
+    Set<Integer> nodesWithoutRowCount = RowCountRedaction.of(plan, options.hiddenNodes());
     QueryExecution execution =
         coordinator.execute(
             plan,
@@ -99,12 +99,15 @@ public final class DistributedQueryRunner implements QueryRunner {
       throw RedactedErrors.redact(options.hiddenNodes(), plan.constants().queryId(), e);
     } finally {
       awaitRelease(execution);
-      QueryProfile profile = execution.profile().without(options.hiddenNodes(), uncounted);
+      QueryProfile profile =
+          execution.profile().without(options.hiddenNodes(), nodesWithoutRowCount);
       profile.events().forEach(listener::log);
       listener.profile(profile);
     }
     listener.progress(progress.of(execution.progress(), "SUCCEEDED"));
-    return report(execution.profile().without(options.hiddenNodes(), uncounted), uncounted);
+    return report(
+        execution.profile().without(options.hiddenNodes(), nodesWithoutRowCount),
+        nodesWithoutRowCount);
   }
 
   private static NyalaException cancellationReason(CancellationToken cancellation) {
@@ -179,8 +182,8 @@ public final class DistributedQueryRunner implements QueryRunner {
     Map<Figure, Long> figures = new EnumMap<>(Figure.class);
     COUNTERS_BY_FIGURE.forEach(
         (figure, counter) -> {
-          boolean ofRows = figure == Figure.ROWS || figure == Figure.BATCHES;
-          if (!ofRows || producesNodeOutput(operator)) {
+          boolean isRowFigure = figure == Figure.ROWS || figure == Figure.BATCHES;
+          if (!isRowFigure || producesNodeOutput(operator)) {
             figures.put(figure, operator.get(counter));
           }
         });
@@ -190,8 +193,8 @@ public final class DistributedQueryRunner implements QueryRunner {
   private static NodeActuals combine(NodeActuals former, NodeActuals latter) {
     Map<Figure, Long> figures = new EnumMap<>(Figure.class);
     for (Figure figure : Figure.values()) {
-      boolean ofRows = figure == Figure.ROWS || figure == Figure.BATCHES;
-      boolean replaces = ofRows && latter.figures().containsKey(figure);
+      boolean isRowFigure = figure == Figure.ROWS || figure == Figure.BATCHES;
+      boolean replaces = isRowFigure && latter.figures().containsKey(figure);
       figures.put(figure, latter.get(figure) + (replaces ? 0 : former.get(figure)));
     }
     return new NodeActuals(figures);
@@ -203,7 +206,7 @@ public final class DistributedQueryRunner implements QueryRunner {
         && !operator.name().endsWith(" build");
   }
 
-  private static RunReport report(QueryProfile profile, Set<Integer> uncounted) {
+  private static RunReport report(QueryProfile profile, Set<Integer> nodesWithoutRowCount) {
     String summary =
         "Splits: "
             + profile.total(Counter.SPLITS_NODE_LOCAL)
@@ -223,7 +226,7 @@ public final class DistributedQueryRunner implements QueryRunner {
             + TimeUnit.NANOSECONDS.toMillis(profile.total(Counter.CPU_NANOS))
             + " ms";
     Map<Integer, NodeActuals> actuals = actuals(profile);
-    uncounted.forEach(
+    nodesWithoutRowCount.forEach(
         node -> actuals.computeIfPresent(node, (id, figures) -> figures.withoutRows()));
     return new RunReport(summary, actuals);
   }

@@ -71,9 +71,9 @@ final class RedactedProgress {
   }
 
   private QueryProgress.Stage stage(FragmentProgress fragment, String state) {
-    boolean scans = fragment.splitsTotal() > 0;
-    long total = scans ? fragment.splitsTotal() : fragment.tasksTotal();
-    long done = scans ? fragment.splitsDone() : fragment.tasksDone();
+    boolean hasSplits = fragment.splitsTotal() > 0;
+    long total = hasSplits ? fragment.splitsTotal() : fragment.tasksTotal();
+    long done = hasSplits ? fragment.splitsDone() : fragment.tasksDone();
     if (singleTaskFragments.contains(fragment.fragment())) {
       done = fragment.tasksDone() == fragment.tasksTotal() ? 1 : 0;
       total = 1;

@@ -80,14 +80,15 @@ final class RowCountRedaction {
     return counts.redactedNodes;
   }
 
-  private void findEarlyStopped(PlanNode node, boolean early) {
-    if (early) {
+  private void findEarlyStopped(PlanNode node, boolean mayStopEarly) {
+    if (mayStopEarly) {
       earlyStoppedNodes.add(node.id());
       if (node instanceof ExchangeSource exchange) {
         earlyStoppedFragments.addAll(exchange.fragments());
       }
     }
-    boolean below = node instanceof Limit || node instanceof Join || (early && !isBlocking(node));
+    boolean below =
+        node instanceof Limit || node instanceof Join || (mayStopEarly && !isBlocking(node));
     node.inputs().forEach(input -> findEarlyStopped(input, below));
   }
 
@@ -118,15 +119,15 @@ final class RowCountRedaction {
     if (below == Exposure.NOTHING_HIDDEN) {
       return below;
     }
-    boolean selects = node instanceof TopN || node instanceof Limit;
-    boolean firstStep =
-        selects
+    boolean limitsRows = node instanceof TopN || node instanceof Limit;
+    boolean isPartialStep =
+        limitsRows
             ? distribution != Distribution.SINGLE
             : node instanceof Aggregate && !isFinalAggregate(node);
-    boolean certain = selects || node instanceof Join || isFinalAggregate(node);
+    boolean hasDeterministicCount = limitsRows || node instanceof Join || isFinalAggregate(node);
     if (earlyStoppedNodes.contains(node.id())
-        || firstStep
-        || (below == Exposure.COUNT_REVEALS_HIDDEN && !certain)) {
+        || isPartialStep
+        || (below == Exposure.COUNT_REVEALS_HIDDEN && !hasDeterministicCount)) {
       redactedNodes.add(node.id());
       return Exposure.COUNT_REVEALS_HIDDEN;
     }
