@@ -38,9 +38,9 @@ public final class CatalogStatements {
   private final AlterStatements alterations;
 
   /**
-   * Creates all handlers. @param userFunctions the store and the processes of user-defined
-   * functions
+   * Creates all handlers.
    *
+   * @param userFunctions the store and the processes of user-defined functions
    * @param running supplies the running queries; available once the coordinator serves clients
    */
   public CatalogStatements(

@@ -16,8 +16,10 @@ final class KillStatement {
   private final Supplier<RunningQueries> runningQueries;
 
   /**
-   * Creates the handler. @param runningQueries supplies the running queries; available once the
-   * coordinator serves clients
+   * Creates the handler.
+   *
+   * @param runningQueries supplies the running queries; available once the coordinator serves
+   *     clients
    */
   KillStatement(Supplier<RunningQueries> runningQueries) {
     this.runningQueries = runningQueries;

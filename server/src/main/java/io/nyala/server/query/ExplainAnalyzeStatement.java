@@ -30,7 +30,11 @@ final class ExplainAnalyzeStatement implements CompiledStatement {
   private final boolean asJson;
   private final StatementRights rights;
 
-  /** Creates the statement. @param asJson whether the plan is shown as JSON instead of text */
+  /**
+   * Creates the statement.
+   *
+   * @param asJson whether the plan is shown as JSON instead of text
+   */
   ExplainAnalyzeStatement(
       PlannedQuery planned,
       QuerySnapshot snapshot,

@@ -15,8 +15,9 @@ public final class SessionMemory {
   private final AtomicLong usedCharacters = new AtomicLong();
 
   /**
-   * Creates a limit without reservations. @param limitCharacters maximum number of characters of
-   * all sessions together
+   * Creates a limit without reservations.
+   *
+   * @param limitCharacters maximum number of characters of all sessions together
    */
   public SessionMemory(long limitCharacters) {
     this.limitCharacters = limitCharacters;

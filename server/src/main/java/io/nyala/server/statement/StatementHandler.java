@@ -32,8 +32,10 @@ public interface StatementHandler<S> {
   @FunctionalInterface
   interface TableChangeHandler<C> {
     /**
-     * Compiles the change. @param partition the PARTITION clause of the statement, as a list of
-     * keys; empty for the table itself
+     * Compiles the change.
+     *
+     * @param partition the PARTITION clause of the statement, as a list of keys; empty for the
+     *     table itself
      */
     CompiledStatement compile(
         StatementContext context, TableSnapshot table, List<PartitionKey> partition, C change);

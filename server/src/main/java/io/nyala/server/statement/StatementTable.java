@@ -33,8 +33,9 @@ public final class StatementTable {
   private final Map<Class<?>, EntryFacts<?, ?>> entries = new LinkedHashMap<>();
 
   /**
-   * Creates an empty table. @param impersonating whether HDFS checks the permissions of the user
-   * who runs a statement
+   * Creates an empty table.
+   *
+   * @param impersonating whether HDFS checks the permissions of the user who runs a statement
    */
   public StatementTable(boolean impersonating) {
     this.impersonating = impersonating;

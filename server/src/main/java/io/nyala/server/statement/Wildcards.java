@@ -21,9 +21,9 @@ public final class Wildcards {
   }
 
   /**
-   * Compiles a pattern. @param sequenceWildcards the wildcard characters that match any sequence of
-   * characters
+   * Compiles a pattern.
    *
+   * @param sequenceWildcards the wildcard characters that match any sequence of characters
    * @param characterWildcards the wildcard characters that match any single character
    */
   public static Wildcards of(

@@ -44,8 +44,9 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   /**
-   * Returns the expression for a scan; always true if no condition can be translated. @param schema
-   * the Iceberg schema that corresponds to the scan's {@code fileColumns}
+   * Returns the expression for a scan; always true if no condition can be translated.
+   *
+   * @param schema the Iceberg schema that corresponds to the scan's {@code fileColumns}
    */
   static Expression of(ScanSpec scan, Schema schema) {
     Expression all = new ManifestConditions(scan, schema).translate(scan);

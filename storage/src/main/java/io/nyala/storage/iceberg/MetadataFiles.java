@@ -44,8 +44,9 @@ final class MetadataFiles implements FileIO {
   }
 
   /**
-   * A file that the Iceberg library reads. @param knownLength length in bytes; negative if the file
-   * system must be asked
+   * A file that the Iceberg library reads.
+   *
+   * @param knownLength length in bytes; negative if the file system must be asked
    */
   private record Input(HdfsAccess hdfs, String location, Path path, long knownLength)
       implements InputFile {

@@ -25,8 +25,9 @@ record TablePlaces(TableName table, List<String> directories, Locations location
   private static final Logger LOG = LoggerFactory.getLogger(TablePlaces.class);
 
   /**
-   * Returns the permitted directories of a table: its location and the shared directories. @param
-   * sharedDirectories directories in which every table may have files
+   * Returns the permitted directories of a table: its location and the shared directories.
+   *
+   * @param sharedDirectories directories in which every table may have files
    */
   static TablePlaces of(TableSnapshot table, List<String> sharedDirectories, Locations locations) {
     return of(table.name(), table.location(), sharedDirectories, locations);

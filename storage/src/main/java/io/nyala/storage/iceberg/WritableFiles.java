@@ -21,9 +21,9 @@ final class WritableFiles implements FileIO {
   private final TablePlaces writable;
 
   /**
-   * Creates the file access for one table. @param readable the table's location and the shared
-   * directories
+   * Creates the file access for one table.
    *
+   * @param readable the table's location and the shared directories
    * @param writable only the table's location
    */
   WritableFiles(HdfsAccess hdfs, TablePlaces readable, TablePlaces writable) {

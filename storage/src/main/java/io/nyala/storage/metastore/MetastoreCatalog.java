@@ -117,8 +117,10 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Creates a catalog and starts to poll the notification log, if polling is enabled. @param
-   * icebergColumns returns the current columns of an Iceberg table; empty if they are unknown
+   * Creates a catalog and starts to poll the notification log, if polling is enabled.
+   *
+   * @param icebergColumns returns the current columns of an Iceberg table; empty if they are
+   *     unknown
    */
   public MetastoreCatalog(
       MetastoreClient client,

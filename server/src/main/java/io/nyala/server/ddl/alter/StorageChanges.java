@@ -202,8 +202,9 @@ final class StorageChanges {
   }
 
   /**
-   * Compiles a change of the storage descriptor of a table or partition. @param change checks the
-   * request against the current format and returns the edit
+   * Compiles a change of the storage descriptor of a table or partition.
+   *
+   * @param change checks the request against the current format and returns the edit
    */
   private CompiledStatement alter(
       StatementContext context,

@@ -16,7 +16,11 @@ import org.apache.hadoop.fs.Path;
 public final class FunctionJars {
   private final HdfsAccess hdfs;
 
-  /** Creates the check. @param hdfs access to HDFS as the service */
+  /**
+   * Creates the check.
+   *
+   * @param hdfs access to HDFS as the service
+   */
   public FunctionJars(HdfsAccess hdfs) {
     this.hdfs = hdfs;
   }

@@ -27,9 +27,9 @@ final class ColumnDetails {
   }
 
   /**
-   * Adds the rows that describe one column. @param partition the partition to describe; empty for
-   * the whole table
+   * Adds the rows that describe one column.
    *
+   * @param partition the partition to describe; empty for the whole table
    * @param maySeeStatistics false if a policy hides rows or values from the user; the statistics
    *     are then left out
    */

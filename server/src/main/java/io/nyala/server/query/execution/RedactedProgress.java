@@ -25,8 +25,9 @@ final class RedactedProgress {
   }
 
   /**
-   * Creates the redaction for a plan. @param hiddenNodes plan nodes that implement a row filter or
-   * mask
+   * Creates the redaction for a plan.
+   *
+   * @param hiddenNodes plan nodes that implement a row filter or mask
    */
   static RedactedProgress of(DistributedPlan plan, Set<Integer> hiddenNodes) {
     Set<Integer> hidden = new HashSet<>();
@@ -42,8 +43,9 @@ final class RedactedProgress {
   }
 
   /**
-   * Creates a redaction for the given fragments. @param hidden ids of fragments that are left out
+   * Creates a redaction for the given fragments.
    *
+   * @param hidden ids of fragments that are left out
    * @param opaque ids of fragments that are reported as a single task
    */
   static RedactedProgress without(Set<Integer> hidden, Set<Integer> opaque) {

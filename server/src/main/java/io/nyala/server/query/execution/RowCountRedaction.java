@@ -57,9 +57,9 @@ final class RowCountRedaction {
   }
 
   /**
-   * Finds the nodes of a plan whose row counts must be redacted. @param hidden ids of the nodes
-   * that implement a row filter or mask
+   * Finds the nodes of a plan whose row counts must be redacted.
    *
+   * @param hidden ids of the nodes that implement a row filter or mask
    * @return ids of the nodes whose row counts must not be shown
    */
   static Set<Integer> of(DistributedPlan plan, Set<Integer> hidden) {

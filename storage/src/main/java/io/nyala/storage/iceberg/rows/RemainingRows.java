@@ -23,8 +23,9 @@ final class RemainingRows implements BatchFilter {
   private final EncodedKey key = new EncodedKey();
 
   /**
-   * Creates the filter for one data file. @param positions for each delete file the numbers of the
-   * deleted rows, in ascending order
+   * Creates the filter for one data file.
+   *
+   * @param positions for each delete file the numbers of the deleted rows, in ascending order
    */
   RemainingRows(List<long[]> positions, List<KeyGroup> groups) {
     this.positions = positions;
