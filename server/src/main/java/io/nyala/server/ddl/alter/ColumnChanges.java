@@ -134,8 +134,7 @@ final class ColumnChanges {
 
   /**
    * Changes the columns that the metastore stores for partitions. Nyala reads files by the columns
-   * of the table and ignores the columns of partitions, which only Hive uses. A partition may
-   * therefore get only columns that the table has in the same place.
+   * of the table and ignores the columns of partitions, which only Hive uses. A partition may therefore get only columns that the table has at the same position.
    */
   private CompiledStatement alterPartitions(
       StatementContext context,
@@ -253,8 +252,7 @@ final class ColumnChanges {
 
   /**
    * Returns the tags that columns must get because they take the place of others. Files are read by
-   * position, so a column shows the values of the column that it replaces. Refuses to drop a last
-   * column with tags, because its values would appear in the next column that is added.
+   * position, so a column shows the values of the column that it replaces. Refuses to drop trailing columns that have tags, because their values would appear in the next column that is added.
    */
   static Map<String, Set<String>> inheritedTags(
       TagPolicies policies, TableSnapshot table, List<Column> columns) {

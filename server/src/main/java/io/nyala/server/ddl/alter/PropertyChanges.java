@@ -56,7 +56,7 @@ final class PropertyChanges {
         .anyMatch(key -> TableTags.isKey(key) || ReadAffectingParameters.contains(key));
   }
 
-  /** Old versions of an Iceberg table also show dropped columns, so their tags count too. */
+  /** Requires SELECT on all columns if the properties affect column access. For an Iceberg table, also checks every column whose tags are changed, even a dropped one, because old snapshots still show dropped columns. */
   private static void requireColumnAccess(
       StatementContext context, TableSnapshot table, Collection<String> keys) {
     if (!affectsColumnAccess(keys)) {
@@ -93,7 +93,7 @@ final class PropertyChanges {
     if (properties.keySet().stream().anyMatch(StatisticsParameters::revealsRows)) {
       changed.put(
           "COLUMN_STATS_ACCURATE",
-          null); // statistics that a user sets by hand do not count as accurate
+          null); // manually set statistics are not marked as accurate
     }
     Transactions wanted = TransactionalChoice.requestedKind(table.name(), properties);
     if (wanted != Transactions.NONE && table.transactions() == Transactions.NONE) {

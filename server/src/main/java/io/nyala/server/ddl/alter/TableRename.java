@@ -61,8 +61,8 @@ final class TableRename {
     Map<String, Set<String>> tags =
         TagPreservation.missingTags(context, table, target, new TableTags(table.parameters()));
     if (table.isView() && !tags.isEmpty()) {
-      // in the view's parameters, these tags would replace those that it inherits from its
-      // tables
+      // The tags cannot be copied into the view's parameters, where they would replace the tags
+      // that the view inherits from its tables.
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "The view "

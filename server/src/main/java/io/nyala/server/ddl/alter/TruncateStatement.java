@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * TRUNCATE TABLE. Runs as a write that replaces all files by none. Readers therefore see either all
+ * TRUNCATE TABLE. Runs as a write that deletes all files and adds none. Readers therefore see either all
  * rows or none, and a coordinator that dies leaves no partial result.
  */
 final class TruncateStatement {
@@ -77,7 +77,8 @@ final class TruncateStatement {
           try {
             StagedWrite write = begin(table, context, present, cancellation);
             try {
-              // under the lock, to include the partitions of writes for which it has waited
+              // Partitions are listed under the lock, to include those that concurrent writes added
+              // during the wait.
               write.truncate(
                   present.partitions(table).stream()
                       .filter(named)

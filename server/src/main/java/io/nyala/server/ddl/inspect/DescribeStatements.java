@@ -51,8 +51,9 @@ final class DescribeStatements {
   private final StatisticsStore statistics;
   private final IcebergInspection iceberg;
 
-  /**
-   * @param managedWarehouse parent directory of the databases' managed tables; empty if unknown
+  /** Creates the handlers.
+ *
+ * @param managedWarehouse parent directory of the databases' managed tables; empty if unknown
    */
   DescribeStatements(
       MetastoreCatalog metastore,

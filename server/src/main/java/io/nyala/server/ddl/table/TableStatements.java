@@ -202,8 +202,7 @@ public final class TableStatements {
   }
 
   /**
-   * Completes a table that was just created in the metastore: adds its constraints and announces it
-   * to the session. If one of these steps fails, drops the table again. The metastore may refuse
+   * Completes a table that was just created in the metastore: adds its constraints and, if it is temporary, registers it with the session. If one of these steps fails, drops the table again. The metastore may refuse
    * constraints, and the session may have ended.
    */
   private void completeCreation(
@@ -224,8 +223,7 @@ public final class TableStatements {
   }
 
   /**
-   * Makes a complete temporary table known to its session. Does nothing for other tables, which the
-   * catalog already knows.
+   * Registers a fully created temporary table with its session. Does nothing for other tables.
    */
   public void registerIfTemporary(StatementContext context, QualifiedName written, TableName name) {
     if (TemporaryMetastore.keeps(name)) {
@@ -246,8 +244,7 @@ public final class TableStatements {
 
   /**
    * Returns the name under which the catalog stores a new table. Every user who may see a database
-   * can create temporary tables in it, which nobody else can read. In {@code default}, where
-   * sessions begin, every user can.
+   * can create temporary tables in it, which nobody else can read. In {@code default}, where sessions start, every user can create them.
    *
    * @return empty if the table exists and the statement says IF NOT EXISTS
    */
@@ -530,7 +527,7 @@ public final class TableStatements {
     }
   }
 
-  /** Returns the storage clause, with the session's default format if the statement names none. */
+  /** Returns the storage clause, with the session's default format if the statement specifies no format. */
   private StorageClause storageWithDefaultFormat(StatementContext context, CreateTable statement) {
     StorageClause clause = statement.storage();
     if (clause.serde().isEmpty() && clause.fileFormat().orElse("").equalsIgnoreCase("RCFILE")) {

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * afterwards, even if the change fails.
  *
  * <p>A transactional table is locked for every change, as in Hive: its writers store the whole
- * table object with their statistics, and would undo a concurrent change. The change also takes a
- * write id, by which Hive notices it.
+ * table object with their statistics, and would undo a concurrent change. The change also allocates a write id, so that Hive refreshes its cached copy of the table.
  */
 public final class TableChanges {
   private static final Logger LOG = LoggerFactory.getLogger(TableChanges.class);
@@ -71,7 +70,7 @@ public final class TableChanges {
    * for it. Iceberg's writers take the same lock for a commit, which the change could otherwise
    * undo.
    *
-   * @throws NyalaException when it runs: STALE_SNAPSHOT if the table got other columns while the
+   * @throws NyalaException when it runs: STALE_SNAPSHOT if the table's columns changed while the
    *     statement waited for the lock
    */
   public CompiledStatement changeMetadata(
@@ -100,7 +99,7 @@ public final class TableChanges {
   /**
    * Returns a statement for a change that removes the files of partitions. It is like {@link
    * #withSharedLock}, but excludes the writers of a transactional table: they write into the
-   * partitions' directories, and would commit rows that are deleted.
+   * partitions' directories, and would commit rows whose files have been deleted.
    */
   public CompiledStatement withPartitionRemovalLock(
       StatementContext context, TableSnapshot table, Consumer<TableSnapshot> change) {
