@@ -104,7 +104,7 @@ final class ColumnChanges {
    * Changes the columns of a table, or of some of its partitions.
    *
    * @param edit computes the new columns from the old ones
-   * @param stated the constraint to add to the changed column, if any
+   * @param statedConstraint the constraint to add to the changed column, if any
    */
   private CompiledStatement alter(
       StatementContext context,
@@ -112,11 +112,11 @@ final class ColumnChanges {
       List<PartitionKey> partition,
       UnaryOperator<List<Column>> edit,
       boolean cascade,
-      Optional<TableConstraint> stated) {
+      Optional<TableConstraint> statedConstraint) {
     AvroSchemaColumns.requireNoOwnSchema(table);
     if (!partition.isEmpty()) {
-      if (stated.isPresent()) {
-        var unused = ConstraintStatements.columnConstraint(context, table, stated.get());
+      if (statedConstraint.isPresent()) {
+        var unused = ConstraintStatements.columnConstraint(context, table, statedConstraint.get());
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "A constraint applies to the whole table; remove the PARTITION clause");
@@ -128,13 +128,14 @@ final class ColumnChanges {
         table,
         edit.apply(table.columns()),
         cascade,
-        stated.map(
+        statedConstraint.map(
             constraint -> ConstraintStatements.columnConstraint(context, table, constraint)));
   }
 
   /**
    * Changes the columns that the metastore stores for partitions. Nyala reads files by the columns
-   * of the table and ignores the columns of partitions, which only Hive uses. A partition may therefore get only columns that the table has at the same position.
+   * of the table and ignores the columns of partitions, which only Hive uses. A partition may
+   * therefore get only columns that the table has at the same position.
    */
   private CompiledStatement alterPartitions(
       StatementContext context,
@@ -164,11 +165,11 @@ final class ColumnChanges {
   private static void requireSameAsTable(TableSnapshot table, List<Column> columns) {
     for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
-      boolean same =
+      boolean matchesTable =
           i < table.columns().size()
               && table.columns().get(i).name().equals(column.name())
               && table.columns().get(i).type().equals(column.type());
-      if (!same) {
+      if (!matchesTable) {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "A partition cannot have the column "
@@ -252,12 +253,13 @@ final class ColumnChanges {
 
   /**
    * Returns the tags that columns must get because they take the place of others. Files are read by
-   * position, so a column shows the values of the column that it replaces. Refuses to drop trailing columns that have tags, because their values would appear in the next column that is added.
+   * position, so a column shows the values of the column that it replaces. Refuses to drop trailing
+   * columns that have tags, because their values would appear in the next column that is added.
    */
   static Map<String, Set<String>> inheritedTags(
       TagPolicies policies, TableSnapshot table, List<Column> columns) {
     Map<String, Set<String>> moved = new HashMap<>();
-    TableTags own = new TableTags(table.parameters());
+    TableTags storedTags = new TableTags(table.parameters());
     for (int i = columns.size(); i < table.columns().size(); i++) {
       String dropped = table.columns().get(i).name();
       if (!policies.of(table, dropped).isEmpty()) {
@@ -272,7 +274,7 @@ final class ColumnChanges {
       String before = table.columns().get(i).name();
       String after = columns.get(i).name();
       ColumnObject renamed = new ColumnObject(table.name().database(), table.name().table(), after);
-      Set<String> tags = policies.missing(policies.of(table, before), renamed, own);
+      Set<String> tags = policies.missing(policies.of(table, before), renamed, storedTags);
       if (!tags.isEmpty()) {
         moved.put(after, tags);
       }

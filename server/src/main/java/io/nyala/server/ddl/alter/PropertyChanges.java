@@ -56,7 +56,11 @@ final class PropertyChanges {
         .anyMatch(key -> TableTags.isKey(key) || ReadAffectingParameters.contains(key));
   }
 
-  /** Requires SELECT on all columns if the properties affect column access. For an Iceberg table, also checks every column whose tags are changed, even a dropped one, because old snapshots still show dropped columns. */
+  /**
+   * Requires SELECT on all columns if the properties affect column access. For an Iceberg table,
+   * also checks every column whose tags are changed, even a dropped one, because old snapshots
+   * still show dropped columns.
+   */
   private static void requireColumnAccess(
       StatementContext context, TableSnapshot table, Collection<String> keys) {
     if (!affectsColumnAccess(keys)) {
@@ -64,14 +68,14 @@ final class PropertyChanges {
     }
     context.requireColumns(AccessAction.SELECT, table);
     if (table.isIceberg()) {
-      List<Column> named =
+      List<Column> taggedColumns =
           keys.stream()
               .filter(key -> TableTags.isKey(key) && key.length() > TableTags.KEY.length() + 1)
               .map(key -> key.substring(TableTags.KEY.length() + 1).toLowerCase(Locale.ROOT))
               .map(name -> new Column(name, DataType.STRING, ""))
               .toList();
-      if (!named.isEmpty()) {
-        TableSnapshot former = table.withSchema(named, table.snapshotId());
+      if (!taggedColumns.isEmpty()) {
+        TableSnapshot former = table.withSchema(taggedColumns, table.snapshotId());
         context.requireColumns(AccessAction.SELECT, former);
         context.requireUnrestricted(AccessAction.ALTER, former);
       }
@@ -92,12 +96,11 @@ final class PropertyChanges {
     Map<String, @Nullable String> changed = new HashMap<>(properties);
     if (properties.keySet().stream().anyMatch(StatisticsParameters::revealsRows)) {
       changed.put(
-          "COLUMN_STATS_ACCURATE",
-          null); // manually set statistics are not marked as accurate
+          "COLUMN_STATS_ACCURATE", null); // manually set statistics are not marked as accurate
     }
-    Transactions wanted = TransactionalChoice.requestedKind(table.name(), properties);
-    if (wanted != Transactions.NONE && table.transactions() == Transactions.NONE) {
-      return conversion.compile(context, table, wanted, changed);
+    Transactions requestedKind = TransactionalChoice.requestedKind(table.name(), properties);
+    if (requestedKind != Transactions.NONE && table.transactions() == Transactions.NONE) {
+      return conversion.compile(context, table, requestedKind, changed);
     }
     return changes.changeMetadata(
         context, table, () -> editor.alterParameters(table.name(), context.user(), changed));

@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * TRUNCATE TABLE. Runs as a write that deletes all files and adds none. Readers therefore see either all
- * rows or none, and a coordinator that dies leaves no partial result.
+ * TRUNCATE TABLE. Runs as a write that deletes all files and adds none. Readers therefore see
+ * either all rows or none, and a coordinator that dies leaves no partial result.
  */
 final class TruncateStatement {
 
@@ -50,8 +50,8 @@ final class TruncateStatement {
 
   CompiledStatement compile(
       StatementContext context, TableSnapshot table, TruncateTable statement) {
-    boolean owned = CatalogEditor.ownsData(table) || statement.force();
-    if (table.isView() || table.isMaterializedView() || !owned) {
+    boolean mayTruncate = CatalogEditor.ownsData(table) || statement.force();
+    if (table.isView() || table.isMaterializedView() || !mayTruncate) {
       throw HiveErrors.semantic(
           ErrorCode.TRUNCATE_NOT_MANAGED,
           "Cannot truncate non-managed table " + table.name().table() + ".");
@@ -65,9 +65,9 @@ final class TruncateStatement {
           ErrorCode.PARTITION_OF_UNPARTITIONED,
           "Partition spec for non partitioned table " + table.name().table() + ".");
     }
-    Predicate<PartitionSnapshot> named = partitionSpecs.filter(table, statement.partition());
+    Predicate<PartitionSnapshot> isSelected = partitionSpecs.filter(table, statement.partition());
     if (!statement.partition().isEmpty()
-        && context.snapshot().partitions(table).stream().noneMatch(named)) {
+        && context.snapshot().partitions(table).stream().noneMatch(isSelected)) {
       throw partitionSpecs.notFoundError(statement.partition());
     }
     return CatalogTask.cancellable(
@@ -81,7 +81,7 @@ final class TruncateStatement {
               // during the wait.
               write.truncate(
                   present.partitions(table).stream()
-                      .filter(named)
+                      .filter(isSelected)
                       .map(PartitionSnapshot::name)
                       .toList());
             } finally {

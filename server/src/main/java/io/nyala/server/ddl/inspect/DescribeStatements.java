@@ -51,9 +51,10 @@ final class DescribeStatements {
   private final StatisticsStore statistics;
   private final IcebergInspection iceberg;
 
-  /** Creates the handlers.
- *
- * @param managedWarehouse parent directory of the databases' managed tables; empty if unknown
+  /**
+   * Creates the handlers.
+   *
+   * @param managedWarehouse parent directory of the databases' managed tables; empty if unknown
    */
   DescribeStatements(
       MetastoreCatalog metastore,
@@ -145,13 +146,18 @@ final class DescribeStatements {
         statement.partition().isEmpty()
             ? Optional.empty()
             : Optional.of(partition(context, table, statement));
-    boolean mayKnow = !context.isRestricted(table) && context.maySelect(table, name);
+    boolean maySeeStatistics = !context.isRestricted(table) && context.maySelect(table, name);
     return CatalogTask.rows(
         TextRows.schema("column_property", "value"),
         rows ->
             new ColumnDetails(statistics)
                 .write(
-                    table, column, context.snapshot().partitions(table), partition, mayKnow, rows));
+                    table,
+                    column,
+                    context.snapshot().partitions(table),
+                    partition,
+                    maySeeStatistics,
+                    rows));
   }
 
   /**
@@ -164,23 +170,24 @@ final class DescribeStatements {
       Optional<PartitionSnapshot> partition,
       TextRows rows) {
     Predicate<String> known = column -> context.mayDescribe(table, column);
-    boolean whole = context.readsAllUnchanged(table);
+    boolean canReadAllRows = context.readsAllUnchanged(table);
     if (partition.isPresent()) {
       rows.add(
           "Detailed Partition Information",
-          metastore.partitionText(table.name(), partition.get().name(), known, whole),
+          metastore.partitionText(table.name(), partition.get().name(), known, canReadAllRows),
           "");
     } else {
-      boolean open = table.viewText().isEmpty() || ViewDefinition.isVisible(context, table);
+      boolean isQueryVisible =
+          table.viewText().isEmpty() || ViewDefinition.isVisible(context, table);
       TableDescription stored = loadDescription(table);
       rows.add(
           "Detailed Table Information",
           TableDetails.escapeAndPad(
-              (open ? stored : stored.withoutQuery())
+              (isQueryVisible ? stored : stored.withoutQuery())
                   .text(
                       context.session().temporaryTables().userName(table.name()).database(),
                       known,
-                      whole)),
+                      canReadAllRows)),
           "");
     }
   }
@@ -216,10 +223,10 @@ final class DescribeStatements {
         table.isView());
     if (table.isView()) {
       details.addHeading("# View Information");
-      boolean open = ViewDefinition.isVisible(context, table);
+      boolean isQueryVisible = ViewDefinition.isVisible(context, table);
       details.addProperty(
-          "Original Query", open ? loadDescription(table).originalQuery() : UNKNOWN);
-      details.addProperty("Expanded Query", open ? table.viewText().orElse("") : UNKNOWN);
+          "Original Query", isQueryVisible ? loadDescription(table).originalQuery() : UNKNOWN);
+      details.addProperty("Expanded Query", isQueryVisible ? table.viewText().orElse("") : UNKNOWN);
     } else if (table.materialization().isPresent() && partition.isEmpty()) {
       addMaterializedViewDetails(context, table, table.materialization().get(), details);
     } else if (partition.isEmpty()) {
@@ -240,26 +247,30 @@ final class DescribeStatements {
   }
 
   private static void addMaterializedViewDetails(
-      StatementContext context, TableSnapshot view, Materialization built, TableDetails details) {
+      StatementContext context,
+      TableSnapshot view,
+      Materialization materialization,
+      TableDetails details) {
     List<TableObject> sources =
         context
             .accessControl()
             .visible(
                 context.access(),
-                built.sources().stream()
+                materialization.sources().stream()
                     .map(source -> new TableObject(source.database(), source.table()))
                     .toList());
     details.addHeading("# Materialized View Information");
-    boolean open = ViewDefinition.isVisible(context, view);
-    details.addProperty("Original Query", open ? built.originalText() : UNKNOWN);
-    details.addProperty("Expanded Query", open ? view.viewText().orElse("") : UNKNOWN);
-    details.addProperty("Rewrite Enabled", built.rewriting() ? "Yes" : "No");
+    boolean isQueryVisible = ViewDefinition.isVisible(context, view);
+    details.addProperty(
+        "Original Query", isQueryVisible ? materialization.originalText() : UNKNOWN);
+    details.addProperty("Expanded Query", isQueryVisible ? view.viewText().orElse("") : UNKNOWN);
+    details.addProperty("Rewrite Enabled", materialization.rewriting() ? "Yes" : "No");
     boolean known =
-        !built.builtFrom().isEmpty()
+        !materialization.builtFrom().isEmpty()
             // under impersonation, HDFS may refuse to list the sources
             && context.snapshot().hdfsUser(view.name()).isEmpty()
-            && sources.size() == built.sources().size()
-            && built.sources().stream()
+            && sources.size() == materialization.sources().size()
+            && materialization.sources().stream()
                 .flatMap(source -> context.snapshot().table(source).stream())
                 // otherwise the answer could reveal that hidden rows have changed
                 .allMatch(context::readsAllUnchanged);
@@ -345,11 +356,13 @@ final class DescribeStatements {
    * other engines use by default.
    */
   private String managedLocation(DatabaseInfo database) {
-    boolean implied =
+    boolean usesDefault =
         database.managedLocation().isEmpty()
             && !managedWarehouse.isEmpty()
             && !database.name().equals("default");
-    return implied ? managedWarehouse + "/" + database.name() + ".db" : database.managedLocation();
+    return usesDefault
+        ? managedWarehouse + "/" + database.name() + ".db"
+        : database.managedLocation();
   }
 
   CompiledStatement describeDatabase(StatementContext context, DescribeDatabase statement) {

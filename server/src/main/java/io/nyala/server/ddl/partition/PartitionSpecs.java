@@ -162,8 +162,8 @@ public final class PartitionSpecs {
     for (PartitionKey key : keys) {
       int index = partitionColumnIndex(table, key.column().name());
       if (key.value().isPresent()) {
-        Literal wanted = toLiteral(table.partitionColumns().get(index), key.value().get());
-        all = all.and(partition -> hasSameValue(partition.values().get(index), wanted));
+        Literal expected = toLiteral(table.partitionColumns().get(index), key.value().get());
+        all = all.and(partition -> hasSameValue(partition.values().get(index), expected));
       }
     }
     return all;
@@ -179,10 +179,11 @@ public final class PartitionSpecs {
     Predicate<PartitionSnapshot> all = partition -> true;
     for (PartitionComparison condition : conditions) {
       int index = partitionColumnIndex(table, condition.column().name());
-      Literal wanted = toLiteral(table.partitionColumns().get(index), condition.value());
+      Literal expected = toLiteral(table.partitionColumns().get(index), condition.value());
       all =
           all.and(
-              partition -> satisfies(partition.values().get(index), condition.operator(), wanted));
+              partition ->
+                  satisfies(partition.values().get(index), condition.operator(), expected));
     }
     return all;
   }
@@ -216,12 +217,12 @@ public final class PartitionSpecs {
     return a.value() == null ? b.value() == null : a.value().equals(b.value());
   }
 
-  static boolean satisfies(Literal actual, String operator, Literal wanted) {
-    if (actual.value() == null || wanted.value() == null) {
-      return operator.equals("=") && hasSameValue(actual, wanted);
+  static boolean satisfies(Literal actual, String operator, Literal expected) {
+    if (actual.value() == null || expected.value() == null) {
+      return operator.equals("=") && hasSameValue(actual, expected);
     }
     @SuppressWarnings("unchecked") // both are literals of the column's type
-    int order = ((Comparable<Object>) actual.value()).compareTo(wanted.value());
+    int order = ((Comparable<Object>) actual.value()).compareTo(expected.value());
     return switch (operator) {
       case "=" -> order == 0;
       case "<>", "!=" -> order != 0;

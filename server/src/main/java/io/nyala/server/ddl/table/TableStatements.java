@@ -202,8 +202,9 @@ public final class TableStatements {
   }
 
   /**
-   * Completes a table that was just created in the metastore: adds its constraints and, if it is temporary, registers it with the session. If one of these steps fails, drops the table again. The metastore may refuse
-   * constraints, and the session may have ended.
+   * Completes a table that was just created in the metastore: adds its constraints and, if it is
+   * temporary, registers it with the session. If one of these steps fails, drops the table again.
+   * The metastore may refuse constraints, and the session may have ended.
    */
   private void completeCreation(
       StatementContext context, QualifiedName written, NewTable created, List<Constraint> stated) {
@@ -222,9 +223,7 @@ public final class TableStatements {
     }
   }
 
-  /**
-   * Registers a fully created temporary table with its session. Does nothing for other tables.
-   */
+  /** Registers a fully created temporary table with its session. Does nothing for other tables. */
   public void registerIfTemporary(StatementContext context, QualifiedName written, TableName name) {
     if (TemporaryMetastore.keeps(name)) {
       context.session().temporaryTables().add(context.asWritten(written), name);
@@ -244,27 +243,33 @@ public final class TableStatements {
 
   /**
    * Returns the name under which the catalog stores a new table. Every user who may see a database
-   * can create temporary tables in it, which nobody else can read. In {@code default}, where sessions start, every user can create them.
+   * can create temporary tables in it, which nobody else can read. In {@code default}, where
+   * sessions start, every user can create them.
    *
    * @return empty if the table exists and the statement says IF NOT EXISTS
    */
   private Optional<TableName> newName(
-      StatementContext context, QualifiedName said, boolean ofSession, boolean ifNotExists) {
-    TableName written = context.asWritten(said);
-    boolean hidden = !context.resolve(said).equals(written);
+      StatementContext context,
+      QualifiedName nameInStatement,
+      boolean ofSession,
+      boolean ifNotExists) {
+    TableName written = context.asWritten(nameInStatement);
+    boolean isTemporaryNameTaken = !context.resolve(nameInStatement).equals(written);
     if (ofSession) {
       if (!written.database().equals("default")) {
         context.requireDatabase(written.database());
       }
-      if (hidden && !ifNotExists) {
+      if (isTemporaryNameTaken && !ifNotExists) {
         throw TemporaryTables.alreadyExistsError(written);
       }
-      return hidden ? Optional.empty() : Optional.of(temporaryMetastore.newName(written.table()));
+      return isTemporaryNameTaken
+          ? Optional.empty()
+          : Optional.of(temporaryMetastore.newName(written.table()));
     }
     if (!context.snapshot().databaseExists(written.database())) {
       throw StatementContext.databaseNotFound(written.database());
     }
-    boolean exists = hidden || context.snapshot().table(written).isPresent();
+    boolean exists = isTemporaryNameTaken || context.snapshot().table(written).isPresent();
     if (exists && !ifNotExists) {
       throw tableExistsError(written);
     }
@@ -282,12 +287,12 @@ public final class TableStatements {
     Optional<String> location = statement.location().map(context::requireLocation);
     TableSnapshot source = context.authorizedTable(SELECT, context.resolve(statement.source()));
     context.requireColumns(SELECT, source);
-    Optional<TableName> free =
+    Optional<TableName> availableName =
         newName(context, statement.name(), statement.temporary(), statement.ifNotExists());
-    if (free.isEmpty()) {
+    if (availableName.isEmpty()) {
       return CatalogTask.action(() -> {});
     }
-    TableName name = free.get();
+    TableName name = availableName.get();
     if (statement.isStoredByIceberg() || (source.isIceberg() && statement.fileFormat().isEmpty())) {
       return icebergCreation.compileLike(context, statement, source, name, location);
     }
@@ -448,22 +453,22 @@ public final class TableStatements {
       context.require(CREATE, context.asWritten(statement.name()));
     }
     Optional<String> location = statement.location().map(context::requireLocation);
-    Optional<TableName> free =
+    Optional<TableName> availableName =
         newName(context, statement.name(), statement.temporary(), statement.ifNotExists());
-    if (free.isEmpty()) {
+    if (availableName.isEmpty()) {
       return Optional.empty();
     }
-    TableName name = free.get();
+    TableName name = availableName.get();
     List<Column> partitionColumns =
         queryColumns.isEmpty() ? columns(statement.partitionColumns()) : queryPartitionColumns;
     Map<String, String> parameters =
         new HashMap<>(AvroSchemaColumns.authorizeSchemaUrl(context, statement.properties()));
     HiveProperty.requireSupported(name, parameters);
-    StorageFormat asked =
+    StorageFormat requestedFormat =
         TableClauses.toStorageFormat(storageWithDefaultFormat(context, statement));
     StorageFormat storage =
-        asked.withTableParameters(
-            AvroSchemaColumns.authorizeSchemaUrl(context, asked.serdeProperties()));
+        requestedFormat.withTableParameters(
+            AvroSchemaColumns.authorizeSchemaUrl(context, requestedFormat.serdeProperties()));
     HiveProperty.requireSupported(name, storage.serdeProperties());
     TextFiles.requireReadable(storage.withTableParameters(parameters));
     List<Column> columns =
@@ -489,9 +494,9 @@ public final class TableStatements {
   }
 
   private NewTable withTransactionalKind(
-      StatementContext context, NewTable table, TableKeyword keyword, Transactions like) {
+      StatementContext context, NewTable table, TableKeyword keyword, Transactions likeKind) {
     return table.withParameters(
-        transactionalChoice.parameters(context.session().settings(), table, keyword, like));
+        transactionalChoice.parameters(context.session().settings(), table, keyword, likeKind));
   }
 
   /** Checks the directory of a new table, and adds the tags of existing files in that directory. */
@@ -502,12 +507,12 @@ public final class TableStatements {
     }
     List<Column> all = new ArrayList<>(table.columns());
     all.addAll(table.partitionColumns());
-    Optional<String> place = existingFilesLocation(context, table.location(), table.name());
-    if (table.location().isEmpty() && place.isPresent()) {
-      IcebergCreation.requireNoIcebergTableAt(context, table.name(), place.get());
+    Optional<String> location = existingFilesLocation(context, table.location(), table.name());
+    if (table.location().isEmpty() && location.isPresent()) {
+      IcebergCreation.requireNoIcebergTableAt(context, table.name(), location.get());
     }
     return table.withParameters(
-        withInheritedTags(context, place, table.name(), all, table.parameters()));
+        withInheritedTags(context, location, table.name(), all, table.parameters()));
   }
 
   /**
@@ -527,7 +532,10 @@ public final class TableStatements {
     }
   }
 
-  /** Returns the storage clause, with the session's default format if the statement specifies no format. */
+  /**
+   * Returns the storage clause, with the session's default format if the statement specifies no
+   * format.
+   */
   private StorageClause storageWithDefaultFormat(StatementContext context, CreateTable statement) {
     StorageClause clause = statement.storage();
     if (clause.serde().isEmpty() && clause.fileFormat().orElse("").equalsIgnoreCase("RCFILE")) {
@@ -580,11 +588,13 @@ public final class TableStatements {
       TableName name,
       List<Column> columns,
       Map<String, String> parameters) {
-    TableTags own = new TableTags(parameters);
+    TableTags storedTags = new TableTags(parameters);
     return location
         .map(
-            place ->
-                own.with(TagPreservation.missingTags(context, List.of(place), name, columns, own)))
+            directory ->
+                storedTags.with(
+                    TagPreservation.missingTags(
+                        context, List.of(directory), name, columns, storedTags)))
         .orElse(parameters);
   }
 
@@ -626,8 +636,8 @@ public final class TableStatements {
     if (table.isEmpty()) {
       return CatalogTask.action(() -> {}); // Hive 4 reports no error, with or without IF EXISTS
     }
-    boolean isOther = table.get().isView() || table.get().isMaterializedView();
-    if (isOther && statement.ifExists()) {
+    boolean isView = table.get().isView() || table.get().isMaterializedView();
+    if (isView && statement.ifExists()) {
       return CatalogTask.action(() -> {}); // a view has this name, so there is no such table
     }
     if (table.get().isView()) {

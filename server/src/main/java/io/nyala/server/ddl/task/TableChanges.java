@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * afterwards, even if the change fails.
  *
  * <p>A transactional table is locked for every change, as in Hive: its writers store the whole
- * table object with their statistics, and would undo a concurrent change. The change also allocates a write id, so that Hive refreshes its cached copy of the table.
+ * table object with their statistics, and would undo a concurrent change. The change also allocates
+ * a write id, so that Hive refreshes its cached copy of the table.
  */
 public final class TableChanges {
   private static final Logger LOG = LoggerFactory.getLogger(TableChanges.class);
@@ -158,16 +159,16 @@ public final class TableChanges {
       LongConsumer change,
       TableName... others) {
     boolean transactional = table.transactions() != Transactions.NONE;
-    Map<TableName, TableLock> wanted = Map.of(table.name(), kind);
+    Map<TableName, TableLock> requestedLocks = Map.of(table.name(), kind);
     String queryId = context.access().queryId();
     return CatalogTask.cancellable(
         cancellation -> {
           long lock =
               transactional || hasLockingIcebergWriters(table)
                   ? locks.acquireAlways(
-                      wanted, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS)
+                      requestedLocks, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS)
                   : locks.acquire(
-                      wanted, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS);
+                      requestedLocks, queryId, cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS);
           try {
             cancellation.runChange(
                 () -> {
