@@ -11,7 +11,7 @@ final class BatchPart {
   private final List<Integer> commands;
 
   /**
-   * @param commands positions of these commands in the batch
+   * @param commands the positions in the JDBC batch of the commands that {@code sql} executes
    */
   BatchPart(String sql, List<Integer> commands) {
     this.sql = sql;

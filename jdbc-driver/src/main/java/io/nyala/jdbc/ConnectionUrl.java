@@ -148,8 +148,9 @@ final class ConnectionUrl implements ConnectionOptions {
   }
 
   /**
-   * Checks that the password or token is given and is never sent without encryption. Data after the
-   * login may be sent without encryption only if the URL allows that explicitly with saslQop.
+   * Checks that a required password or token is present, and that it is sent only over TLS or to a
+   * loopback address. Kerberos over HTTP has the same requirement, unless the URL sets {@code
+   * saslQop=auth} to accept unencrypted traffic.
    */
   private void checkSecrets() throws SQLException {
     String authentication = get(DriverProperty.AUTHENTICATION);

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Converts a value to the Java type that a getter requests. Must not be called for nulls. Throws
- * SQLSTATE 22003 if the value does not fit the type, and 22018 if a string has the wrong format.
+ * Converts a column value to the Java type that a ResultSet getter returns. Must not be called for
+ * nulls. Throws SQLSTATE 22003 if the value does not fit the type, and 22018 if a string has the
+ * wrong format.
  */
 @SuppressWarnings({
   "PatternMatchingInstanceof",
@@ -190,7 +191,10 @@ final class Conversions {
         : new Date(date.atStartOfDay(calendar.getTimeZone().toZoneId()).toInstant().toEpochMilli());
   }
 
-  /** Converts to a Timestamp. The zone of the calendar applies to values without a zone. */
+  /**
+   * Converts a value to a Timestamp. A value without a time zone is interpreted in the zone of
+   * {@code calendar}, or in the JVM's default zone if {@code calendar} is null.
+   */
   static Timestamp toTimestamp(ColumnData data, int row, Calendar calendar) throws SQLException {
     LocalDateTime time = parseServerTimestamp(data, row);
     if (time == null && zoneStart(data.text(row).trim()) > 10) {
@@ -207,7 +211,9 @@ final class Conversions {
     return Time.valueOf(time);
   }
 
-  /** Returns the value as the class that getObject returns by default. */
+  /**
+   * Converts a value to the Java class that {@code ResultSet.getObject} returns for its SQL type.
+   */
   static Object toObject(ColumnData data, int row, JdbcType type) throws SQLException {
     switch (type) {
       case BOOLEAN:

@@ -82,7 +82,7 @@ public enum DriverProperty {
     return description;
   }
 
-  /** Returns all names, for messages. */
+  /** Returns the names of all properties, separated by commas, for error messages. */
   static String names() {
     return Arrays.stream(values()).map(DriverProperty::key).collect(Collectors.joining(", "));
   }

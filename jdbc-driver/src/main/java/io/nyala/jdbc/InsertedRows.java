@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Combines the rows of a batch of {@code INSERT INTO … VALUES (…)} into few statements with many
- * rows each, because every INSERT writes its own files.
+ * Combines the rows of a batch of {@code INSERT INTO … VALUES (…)} into a few multi-row statements.
+ * This avoids many small files, because every INSERT statement writes its own files.
  *
  * <p>The server converts all rows of one VALUES clause to common column types. Only rows whose
  * values have the same types are therefore combined. Otherwise 1.5 would be stored as 1.50 in a
@@ -27,7 +27,10 @@ final class InsertedRows {
   private final List<Group> groups = new ArrayList<>();
   private final List<BatchPart> parts = new ArrayList<>();
 
-  /** Rows with the same types that have not been added to a statement. */
+  /**
+   * Rows whose values have the same types. They are collected until they become one INSERT
+   * statement.
+   */
   private static final class Group {
     private final String[] types;
     private final List<Integer> commands = new ArrayList<>();

@@ -10,7 +10,10 @@ import java.sql.Time;
 import java.sql.Timestamp;
 import java.util.Calendar;
 
-/** Implements the getters by column label. They call the getters by index. */
+/**
+ * Implements the ResultSet getters that take a column label. Each looks up the column index and
+ * calls the getter that takes an index.
+ */
 abstract class LabelledResultSet extends UnsupportedResultSet {
   @Override
   public String getString(String label) throws SQLException {

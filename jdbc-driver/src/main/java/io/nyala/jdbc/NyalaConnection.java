@@ -204,7 +204,10 @@ final class NyalaConnection extends UnsupportedConnection {
     throw new SQLException("Autocommit is on: there is nothing to roll back", "25000");
   }
 
-  /** Stores the value as a hint only. Policies determine what may be written. */
+  /**
+   * Stores the flag, which is only a hint. The server's access policies decide what the user may
+   * write.
+   */
   @Override
   public void setReadOnly(boolean enabled) throws SQLException {
     requireOpen();

@@ -58,7 +58,8 @@ final class NyalaPreparedStatement extends UnsupportedPreparedStatement {
   @Override
   public void addBatch() throws SQLException {
     requireOpen();
-    sql.withLiterals(literals); // throws unless all parameters are set
+    // Throws an SQLException if a parameter is not set.
+    sql.withLiterals(literals);
     batchRows.add(literals.clone());
   }
 
@@ -76,7 +77,10 @@ final class NyalaPreparedStatement extends UnsupportedPreparedStatement {
     batchRows.clear();
   }
 
-  /** Sends the rows of an INSERT … VALUES together, see {@link InsertedRows}. */
+  /**
+   * Executes the batch. The rows of an INSERT … VALUES are combined into multi-row statements, see
+   * {@link InsertedRows}.
+   */
   @Override
   public long[] executeLargeBatch() throws SQLException {
     List<String[]> batch = List.copyOf(batchRows);

@@ -23,8 +23,8 @@ class NyalaStatement extends UnsupportedStatement {
   private static final long MAX_POLL_MILLIS = 100;
 
   /**
-   * How long the driver waits after the timeout of a statement for the server to report it.
-   * Afterwards the driver cancels the statement itself.
+   * How long the driver waits for the server to report that a statement has timed out. When this
+   * time has passed after the timeout, the driver cancels the statement itself.
    */
   private static final long TIMEOUT_GRACE_MILLIS = 5_000;
 
@@ -36,8 +36,8 @@ class NyalaStatement extends UnsupportedStatement {
   private volatile ServerSession.Operation currentOperation;
 
   /**
-   * Identifies the current execution, so that it can be cancelled before the server has returned an
-   * operation. Null if no statement is being executed.
+   * Identifies the current execution, so that it can be cancelled while the server has not yet
+   * returned an operation handle. Null if no statement is being executed.
    */
   private volatile Object executionId;
 
@@ -173,7 +173,7 @@ class NyalaStatement extends UnsupportedStatement {
     try {
       session.close(operation);
     } catch (SQLException ignored) {
-      // The caller must see the result of the statement and not this error.
+      // Ignored, so that a failure to close does not hide the statement's own result or error.
     }
   }
 
@@ -533,8 +533,8 @@ class NyalaStatement extends UnsupportedStatement {
   }
 
   /**
-   * Unwraps this statement or returns its {@link QueryLog}. Once the log has been requested, the
-   * log of each operation is kept until the next operation starts.
+   * Unwraps this statement or returns its {@link QueryLog}. After the first request for the
+   * QueryLog, this statement keeps the log lines of each execution until the next execution starts.
    */
   @Override
   public <T> T unwrap(Class<T> targetClass) throws SQLException {

@@ -51,7 +51,8 @@ final class ParameterizedSql {
   /**
    * Returns the offset of the opening parenthesis of the row in {@code INSERT INTO … VALUES (…)}.
    * Returns -1 if the statement has another form, more than one row, or parameters outside the row.
-   * INSERT OVERWRITE is not supported, because each of its rows would replace the previous one.
+   * Also returns -1 for INSERT OVERWRITE: each command of such a batch replaces the row of the
+   * previous command, so the rows must not be combined.
    */
   static int insertedRowPosition(String sql) {
     StringBuilder code = new StringBuilder(sql);
@@ -120,7 +121,8 @@ final class ParameterizedSql {
       if (literals[i] == null) {
         throw new SQLException("Parameter " + (i + 1) + " is not set", "07002");
       }
-      // The spaces keep "-?" with a negative number from becoming a comment.
+      // Put spaces around the literal. Otherwise "-?" with a negative number would produce "--",
+      // which starts an SQL comment.
       sql.append(' ').append(literals[i]).append(' ').append(pieces.get(i + 1));
     }
     return sql.toString();

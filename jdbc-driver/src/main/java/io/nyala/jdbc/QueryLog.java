@@ -16,9 +16,9 @@ import java.util.List;
  * log.getQueryLog().forEach(System.out::println);
  * </pre>
  *
- * <p>The log of a query is complete when its last row was fetched. Lines that were not read until
- * then stay available until the statement executes again. Any thread may read the log while another
- * thread executes the statement. The methods have the same names as in Hive's driver.
+ * <p>The log of a query is complete when its last row was fetched. Unread lines stay available
+ * until the statement executes again. Any thread may read the log while another thread executes the
+ * statement. The methods have the same names as in Hive's driver.
  */
 public interface QueryLog {
   /**
@@ -35,8 +35,8 @@ public interface QueryLog {
   boolean hasMoreLogs();
 
   /**
-   * Returns the id of the latest query, as the server's log and its list of queries show it.
-   * Returns null before the first query.
+   * Returns the id of the latest query, which identifies it in the server's log and in the server's
+   * list of queries. Returns null before the first query.
    */
   String getQueryId();
 }

@@ -29,8 +29,9 @@ final class SqlLiteral {
   private SqlLiteral() {}
 
   /**
-   * Returns a key for the type of a literal that this class created; null for {@code null}, which
-   * has any type. Decimals have the same key if they have the same scale.
+   * Returns a string that identifies the SQL type of a literal that this class created. Returns
+   * null for the literal {@code null}, which fits every type. Two decimals get the same string if
+   * they have the same scale.
    */
   static String typeOf(String literal) {
     if (literal.equals("null")) {
@@ -57,10 +58,13 @@ final class SqlLiteral {
           literal.append('\\').append(c);
           break;
         case '\0':
-          literal.append("\\u0000"); // "\0" followed by digits would be an octal escape.
+          // Use a Unicode escape, because "\0" followed by digits would be read as an octal escape.
+          literal.append("\\u0000");
           break;
         case '$':
-          literal.append("\\u0024"); // The server also replaces ${variables} inside literals.
+          // Escape the dollar sign, because the server substitutes ${variables} even inside
+          // literals.
+          literal.append("\\u0024");
           break;
         case '\n':
           literal.append("\\n");
@@ -130,7 +134,10 @@ final class SqlLiteral {
     return hex.append("')").toString();
   }
 
-  /** Converts any value that getObject may return, and the types of java.time. */
+  /**
+   * Converts a Java object to a literal. Supports strings, booleans, numbers, byte arrays,
+   * java.sql.Date, java.sql.Timestamp and the corresponding classes of java.time.
+   */
   static String ofObject(Object value) throws SQLException {
     if (value == null) {
       return "null";

@@ -9,15 +9,15 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 
 /**
- * The constants of one query on which the value of an expression may depend. They are sent with the
- * plan fragments, so that every executor computes the same results.
+ * Values that are fixed for one query and that expressions may depend on, such as the query's start
+ * time. They are sent with the plan fragments, so that every executor computes the same results.
  *
  * @param queryTime the value of current_timestamp and unix_timestamp(); one instant for the whole
  *     query
  * @param zone the session's time zone
  * @param user the authenticated user
  * @param seed the seed of random functions that are called without a seed
- * @param cancellation stops functions that take long to compute a single value
+ * @param cancellation checked by slow functions, so that they stop when the query is cancelled
  */
 public record EvaluationContext(
     Instant queryTime, ZoneId zone, String user, long seed, CancellationToken cancellation) {

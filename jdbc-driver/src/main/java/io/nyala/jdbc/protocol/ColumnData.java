@@ -8,8 +8,8 @@ import java.time.LocalTime;
 import java.util.Arrays;
 
 /**
- * The values of one column of a fetched page, in a primitive array where possible. {@code text}
- * returns what the server would print. The result set converts between the types.
+ * The values of one column of a fetched page, in a primitive array where possible. {@link #text}
+ * formats a value as the server would. Conversions to other Java types are left to the result set.
  */
 public abstract class ColumnData {
   private final byte[] nulls;

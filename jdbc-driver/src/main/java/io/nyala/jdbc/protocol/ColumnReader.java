@@ -9,7 +9,10 @@ import org.apache.thrift.protocol.TProtocolException;
 import org.apache.thrift.protocol.TProtocolUtil;
 import org.apache.thrift.protocol.TType;
 
-/** Reads Thrift's TColumn: a union of lists of values, each with bits that mark the nulls. */
+/**
+ * Reads one column of a result from Thrift's TColumn structure. A TColumn is a union with one
+ * member for each value type. Each member holds a list of values and a bitmap of the NULLs.
+ */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // the driver supports Java 11
 final class ColumnReader {
   private static final int BOOLEAN_FIELD_ID = 1;
@@ -17,8 +20,8 @@ final class ColumnReader {
   private static final int BINARY_FIELD_ID = 8;
 
   /**
-   * Maximum initial size of an array. A message may claim any number of values, so larger arrays
-   * grow with the values that arrive.
+   * Maximum initial length of a value array. The value count in a message is not trusted, so longer
+   * arrays are allocated only as their values arrive.
    */
   private static final int MAX_INITIAL_CAPACITY = 1 << 16;
 
@@ -41,7 +44,10 @@ final class ColumnReader {
     return rows;
   }
 
-  /** Reads the list of values that the union contains. */
+  /**
+   * Reads the values and the NULL bitmap of a member of the TColumn union. Returns false, without
+   * reading, if the field is not a known member.
+   */
   boolean read(TProtocol in, TField member) throws TException {
     if (member.type != TType.STRUCT
         || member.id < BOOLEAN_FIELD_ID

@@ -22,16 +22,19 @@ import org.apache.thrift.protocol.TProtocol;
  * Sends all calls of a small statement in one message: execute, status, columns, rows and close.
  * This saves network round trips.
  *
- * <p>The later calls cannot know the handle of the operation, so they contain a handle of zeros.
- * Nyala's server interprets this handle as the operation that the connection started last. The
- * server answers each of these calls only if it can do so without waiting, and closes the operation
- * only if the answers contain the whole result.
+ * <p>The operation handle is not known when the message is sent, so the calls after execute contain
+ * an all-zero handle. Nyala's server interprets this handle as the operation that the connection
+ * started last. The server answers each of these calls only if it can do so without waiting, and
+ * closes the operation only if the answers contain the whole result.
  *
- * <p>Each kind of call has its own Thrift client, because a client expects the answer to its last
- * call.
+ * <p>Each kind of call has its own Thrift client, because a Thrift client accepts only the answer
+ * to the call that it sent last.
  */
 final class CombinedCalls {
-  /** Key that the server returns when a session opens, if it supports combined calls. */
+  /**
+   * Configuration key in the OpenSession response. It is present if the server supports combined
+   * calls.
+   */
   static final String CAPABILITY = "nyala.calls.of.last.operation";
 
   private static final TOperationHandle LAST_OPERATION_HANDLE =

@@ -17,7 +17,10 @@ public interface ConnectionOptions {
   /** Returns the URL without properties, for messages. */
   String displayUrl();
 
-  /** Returns whether messages are sent over HTTP, not over a connection with SASL. */
+  /**
+   * Returns true if messages are sent over HTTP, and false if they are sent over a plain TCP or
+   * SASL connection.
+   */
   boolean usesHttp();
 
   String httpPath();
@@ -41,7 +44,10 @@ public interface ConnectionOptions {
 
   String tokenFile();
 
-  /** Returns the Kerberos principal of the server with its host name. */
+  /**
+   * Returns the Kerberos principal of the server, with {@code _HOST} replaced by the server's host
+   * name.
+   */
   String serverPrincipal() throws SQLException;
 
   String userPrincipal();

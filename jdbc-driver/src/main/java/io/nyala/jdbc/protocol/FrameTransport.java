@@ -37,7 +37,10 @@ final class FrameTransport extends TTransport {
     this.delegate = delegate;
   }
 
-  /** Holds back everything that is flushed until {@link #send} is called. */
+  /**
+   * Makes {@link #flush} do nothing until {@link #send} is called, so that several calls are sent
+   * in one write.
+   */
   void holdFlushes() {
     holdingFlushes = true;
   }

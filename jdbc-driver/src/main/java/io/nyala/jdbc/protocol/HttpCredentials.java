@@ -44,15 +44,16 @@ final class HttpCredentials {
    */
   static HttpCredentials of(ConnectionOptions options) throws SQLException {
     if (options.usesKerberos()) {
-      // Logging in here reports a missing ticket or keytab more clearly than the first call would.
+      // Log in now, so that a missing ticket or keytab is reported as a login error and not as a
+      // failure of the first HTTP request.
       KerberosCredentials.logIn(options);
     }
     return new HttpCredentials(options);
   }
 
   /**
-   * Returns new headers for each call, because a Kerberos token can be used only once and a file
-   * with a web token may change.
+   * Creates the authentication headers for one request. They are not cached, because a Kerberos
+   * token can be used only once and the file with the web token (JWT) may change.
    */
   Map<String, String> headers() throws TTransportException {
     if (authentication.equals("kerberos")) {
@@ -100,8 +101,9 @@ final class HttpCredentials {
   }
 
   /**
-   * Gets a Kerberos token without mutual authentication. The server refuses HTTP tokens that
-   * request mutual authentication for the service principal of its SASL port.
+   * Creates a Kerberos token that does not request mutual authentication. Over HTTP, the server
+   * refuses a token if it requests mutual authentication and is addressed to the service principal
+   * of the server's SASL port.
    */
   private static byte[] createKerberosToken(String server) throws GSSException {
     GSSManager manager = GSSManager.getInstance();

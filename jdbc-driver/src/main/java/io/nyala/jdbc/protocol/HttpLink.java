@@ -135,8 +135,8 @@ final class HttpLink extends TEndpointTransport implements MessageTransport {
     // The server accepts cookies only together with this header.
     next.setRequestProperty("X-XSRF-HEADER", "true");
     headers.forEach(next::setRequestProperty);
-    // Without this mode, the JDK would answer status 401 by sending the request again with
-    // credentials of its own, for example from the default Authenticator.
+    // Streaming mode turns off the JDK's automatic retry after status 401. That retry would use
+    // other credentials, for example those of the default Authenticator.
     next.setFixedLengthStreamingMode(message.length);
     int code;
     try (OutputStream out = next.getOutputStream()) {

@@ -12,8 +12,8 @@ import org.apache.thrift.protocol.TType;
 
 /**
  * The answer to FetchResults. It is read directly into the arrays that a result set uses, because
- * the generated Thrift classes would create an object for each value. This class also reads
- * Thrift's wrapper around the response, in place of the generated wrapper class.
+ * the generated Thrift classes would create an object for each value. {@link #read} also reads the
+ * enclosing result structure, so this class replaces the generated {@code FetchResults_result} too.
  */
 final class RowsReply extends TFetchResultsResp {
   private static final long serialVersionUID = 1L;

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A session with a server, independent of the classes of any protocol. Several threads may send
- * calls; they are sent one after the other. No call waits until a query ends.
+ * A session with the server. This interface hides the Thrift classes from the rest of the driver.
+ * Several threads may use it; their calls are sent one after the other. No call blocks until a
+ * query ends.
  */
 public interface ServerSession extends AutoCloseable {
   /** Identifies an operation that the server runs. */
@@ -72,8 +73,8 @@ public interface ServerSession extends AutoCloseable {
    * Starts a statement. The statement may still be running when this method returns.
    *
    * @param timeoutSeconds 0 for no timeout
-   * @param firstRows maximum number of rows that the answer may contain; 0 always keeps the
-   *     operation open
+   * @param firstRows maximum number of result rows to fetch in the same round trip. With 0, no rows
+   *     are fetched and the operation always stays open
    * @param executionId a new object that identifies this execution in calls of {@link #cancelStart}
    */
   StartedStatement execute(String sql, int timeoutSeconds, int firstRows, Object executionId)
@@ -96,7 +97,10 @@ public interface ServerSession extends AutoCloseable {
    */
   List<String> log(Operation operation, int maxLines) throws SQLException;
 
-  /** Returns the id of the query, as the server's logs and its list of queries show it. */
+  /**
+   * Returns the id of the query, which identifies it in the server's log and in the server's list
+   * of queries.
+   */
   String queryId(Operation operation) throws SQLException;
 
   /** Cancels an operation. Does not wait for a call of another thread that is in progress. */
@@ -104,7 +108,7 @@ public interface ServerSession extends AutoCloseable {
 
   /**
    * Cancels a statement while {@link #execute} still waits for the server's reply. Does nothing if
-   * the reply has arrived, or if the request was not sent.
+   * the reply has arrived, or if the execute request has not been sent yet.
    */
   void cancelStart(Object executionId) throws SQLException;
 

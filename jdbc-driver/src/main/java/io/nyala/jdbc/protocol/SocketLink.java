@@ -36,7 +36,8 @@ final class SocketLink implements MessageTransport {
       TSocket plain = new TSocket(socket);
       plain.getConfiguration().setMaxMessageSize(MAX_MESSAGE_BYTES);
       plain.getConfiguration().setMaxFrameSize(MAX_MESSAGE_BYTES);
-      // Applies the new limits to the current message.
+      // Thrift read its default size limit when the TSocket was created. Passing 0 makes it use the
+      // new limit.
       plain.updateKnownMessageSize(0);
       return new SocketLink(socket, authenticate(options, plain));
     } catch (SQLException e) {
@@ -62,13 +63,13 @@ final class SocketLink implements MessageTransport {
     } catch (SSLException e) {
       closeQuietly(socket);
       throw new SQLException(
-          "The TLS handshake failed with "
+          "The TLS handshake with "
               + options.host()
               + ":"
               + options.port()
-              + ": "
+              + " failed: "
               + e.getMessage()
-              + ". Check that the port uses TLS, and the property trustStore.",
+              + ". Check that the port uses TLS and that the property trustStore is correct.",
           "08001",
           e);
     } catch (IOException e) {

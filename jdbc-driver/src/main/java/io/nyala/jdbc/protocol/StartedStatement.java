@@ -2,7 +2,10 @@ package io.nyala.jdbc.protocol;
 
 import java.util.List;
 
-/** A statement that was sent to the server, with everything that the first answer contained. */
+/**
+ * A statement that was sent to the server. Also holds the status, columns and first rows if the
+ * server returned them in the same round trip.
+ */
 public final class StartedStatement {
   private final ServerSession.Operation operation;
   private final ServerSession.Status status;
@@ -29,7 +32,7 @@ public final class StartedStatement {
     this.isComplete = isComplete;
   }
 
-  /** Creates the state of a statement of which only the operation is known. */
+  /** Creates a started statement whose status, columns and rows are not known yet. */
   public static StartedStatement of(ServerSession.Operation operation) {
     return new StartedStatement(operation, null, null, null, false);
   }

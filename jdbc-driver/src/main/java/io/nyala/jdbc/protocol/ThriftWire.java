@@ -91,8 +91,8 @@ public final class ThriftWire implements ServerSession {
   private final ReentrantLock callLock = new ReentrantLock(true);
 
   /**
-   * Held while {@link #cancelStart} sends its request. It delays the next statement, so that the
-   * server cannot cancel the next statement by mistake.
+   * Held while {@link #cancelStart} sends its cancel request. The next statement cannot start
+   * during that time, so the request cannot cancel the wrong statement.
    */
   private final Object startLock = new Object();
 
@@ -255,7 +255,9 @@ public final class ThriftWire implements ServerSession {
     Handle operation = new Handle(answers.execute.getOperationHandle());
     Status status = status(operation.handle, answers.status);
     if (status.state() != State.FINISHED) {
-      return StartedStatement.of(operation); // The server has not answered the other calls either.
+      // The statement has not finished successfully, so the answers for columns, rows and close are
+      // not used.
+      return StartedStatement.of(operation);
     }
     boolean complete = answers.close.getStatusCode() == TStatusCode.SUCCESS_STATUS;
     if (!status.hasResultSet()) {
@@ -392,8 +394,8 @@ public final class ThriftWire implements ServerSession {
 
   /**
    * Cancels a statement that is still being compiled. The statement has no operation handle yet, so
-   * the request carries the session's handle instead. Servers that do not support this refuse the
-   * request.
+   * the request carries the session's handle instead. A server without this Nyala extension refuses
+   * the request, and the refusal is ignored.
    */
   @Override
   public void cancelStart(Object executionId) throws SQLException {

@@ -14,7 +14,8 @@ import java.util.List;
 
 /**
  * Declares the aggregate functions and their signatures. {@link
- * io.nyala.semantics.function.FunctionRegistry} describes their partial results.
+ * io.nyala.semantics.function.FunctionRegistry} describes the partial results that tasks exchange
+ * for each function.
  */
 final class AggregateFunctions {
   private AggregateFunctions() {}

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
 
-/** Chooses the types and kernels of the arithmetic operators. */
+/**
+ * Chooses the signatures of the arithmetic operators, and their kernels (the static methods that
+ * compute the values).
+ */
 final class ArithmeticTypes {
   private static final String EXPECTED_OPERANDS =
       "two numbers, or a date or timestamp with an interval";
@@ -27,9 +30,10 @@ final class ArithmeticTypes {
   private ArithmeticTypes() {}
 
   /**
-   * Adapts a rule so that an integer literal whose other operand is a decimal is treated as a
-   * decimal with as many digits as the literal has. For a {@code price} of type decimal(10,2),
-   * {@code price * 2} is decimal(12,2), as if 2 were decimal(1,0).
+   * Wraps a signature rule to give integer literals a narrow decimal type. If one operand is a
+   * decimal and the other is an integer literal, the literal is treated as a decimal with just
+   * enough digits. For a {@code price} of type decimal(10,2), {@code price * 2} is decimal(12,2),
+   * as if 2 were decimal(1,0).
    */
   static ConstantSignatureRule withLiteralsAsDecimals(SignatureRule rule) {
     return (name, argumentTypes, constants) -> {

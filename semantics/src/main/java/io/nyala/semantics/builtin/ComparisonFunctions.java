@@ -21,7 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares comparisons, and functions that are alternative names of special forms such as COALESCE.
+ * Declares the comparison and logical operators, and the conditional functions such as {@code if}
+ * and {@code nvl}. Many of them are rewritten to built-in expression forms such as CASE and
+ * COALESCE.
  */
 final class ComparisonFunctions {
   private ComparisonFunctions() {}
@@ -178,7 +180,7 @@ final class ComparisonFunctions {
 
   /**
    * Returns the parameter types of a comparison. Two NULL literals are compared as BOOLEAN, because
-   * the comparison needs a type that has a kernel.
+   * no comparison is implemented for their type VOID.
    */
   private static List<DataType> comparisonParameterTypes(DataType common, int count) {
     DataType type = common.kind() == TypeKind.VOID ? DataType.BOOLEAN : common;

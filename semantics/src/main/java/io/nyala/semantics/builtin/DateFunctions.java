@@ -34,7 +34,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares functions of dates and timestamps. They also accept texts, which they read as dates or
+ * Declares the date and timestamp functions. They also accept strings, which they parse as dates or
  * timestamps.
  */
 final class DateFunctions {
@@ -88,8 +88,9 @@ final class DateFunctions {
   }
 
   /**
-   * Returns the types of functions that accept any text that begins with a date and ignore what
-   * follows the date. All other functions read texts as CAST does.
+   * Returns the signature rule for a function whose first argument is a date or a string. Such a
+   * function parses the date at the start of the string and ignores the rest. Functions that do not
+   * use this rule parse strings as CAST does.
    */
   private static SignatureRule dateOrTextSignature(DataType result, DataType... others) {
     List<DataType> parameters = new ArrayList<>(List.of(others));

@@ -77,8 +77,8 @@ final class FormatFunctions {
   }
 
   /**
-   * Binds a call of printf. All arguments are converted to strings. An additional first argument
-   * records the original type of each value as one letter.
+   * Rewrites a call of printf so that all its arguments are strings. A new first argument records
+   * the original type of each value as one letter.
    */
   private static Expression rewritePrintf(DataType type, List<Expression> arguments) {
     StringBuilder letters = new StringBuilder();

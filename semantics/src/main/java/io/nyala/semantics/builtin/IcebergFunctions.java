@@ -67,7 +67,10 @@ final class IcebergFunctions {
     entry.kernel(IcebergKernels.class, unit);
   }
 
-  /** Checks the arguments of a bucket or truncate call, and returns the type of the first one. */
+  /**
+   * Checks the arguments of iceberg_bucket or iceberg_truncate. Returns the type to which the first
+   * argument is cast.
+   */
   private static DataType firstParameter(String name, List<DataType> actual, boolean acceptsTimes) {
     Arguments.count(name, actual, 2, 2);
     DataType type = actual.get(0);

@@ -3,9 +3,9 @@ package io.nyala.semantics.builtin;
 import io.nyala.semantics.function.FunctionTable;
 
 /**
- * Declares names that SHOW FUNCTIONS lists and DESCRIBE FUNCTION explains but that have no kernel:
- * syntax such as CASE, window functions, table functions, and session values such as
- * current_user(). The planner implements them.
+ * Declares the functions that the planner implements itself: syntax such as CASE, window functions,
+ * table functions, and session values such as current_user(). They are declared here only so that
+ * SHOW FUNCTIONS lists them and DESCRIBE FUNCTION explains them.
  */
 final class LanguageForms {
   private LanguageForms() {}

@@ -20,9 +20,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Declares the mask functions that policies use. They mask texts, integers and dates; a value of
- * any other type becomes NULL. Binding a call adds the defaults of omitted parameters, so kernels
- * always receive all parameters.
+ * Declares the mask functions that Ranger's column masking policies use. They mask strings,
+ * integers and dates; a value of any other type becomes NULL. Each call is rewritten to include the
+ * default values of omitted arguments, so the methods of {@link MaskKernels} always receive all
+ * arguments.
  */
 final class MaskFunctions {
   private static final Expression KEEP_CHARACTER = new Expression.Literal(STRING, "");
@@ -34,7 +35,10 @@ final class MaskFunctions {
           KEEP_CHARACTER,
           stringLiteral("1"));
 
-  /** Day, month and year. Hive's year is 0, which the dates of Python clients cannot hold. */
+  /**
+   * The default replacements for the day, the month (counted from 0) and the year of a date. Hive's
+   * default year is 0. Year 1 is used instead, because Python clients cannot represent year 0.
+   */
   private static final List<Expression> DEFAULT_DATE_PARTS =
       List.of(intLiteral(1), intLiteral(0), intLiteral(1));
 
@@ -153,7 +157,8 @@ final class MaskFunctions {
               : DEFAULT_REPLACEMENTS.get(i));
     }
     if (type.kind() == TypeKind.DATE && counted) {
-      // The partial masks cannot keep a part of a date, so they mask all of it.
+      // mask_first_n and the other partial masks cannot keep a part of a date, so they mask the
+      // whole date.
       List<Expression> whole = new ArrayList<>(List.of(value));
       whole.addAll(DEFAULT_REPLACEMENTS);
       whole.addAll(DEFAULT_DATE_PARTS);
@@ -169,8 +174,9 @@ final class MaskFunctions {
   }
 
   /**
-   * Converts a replacement that is given as a number: −1 keeps the original character. Any other
-   * number is the code of a character, or the digit itself for masked numbers.
+   * Converts a replacement argument to a string. A string is returned unchanged. A negative number
+   * becomes the empty string, which keeps the original character. Any other number is a character
+   * code or, if {@code digit} is true, the digit that replaces the digits of numbers.
    */
   private static Expression replacementCharacter(Expression argument, boolean digit) {
     if (argument.type().isCharacter()) {

@@ -153,8 +153,9 @@ final class MiscFunctions {
     Arguments.count(name, argumentTypes, 1, 1);
     TypeKind kind = argumentTypes.get(0).kind();
     if (kind == TypeKind.TIMESTAMPLOCALTZ) {
-      return Signature.scalar(
-          argumentTypes, argumentTypes.get(0)); // As in Hive, periods are computed in UTC.
+      // As in Hive, the start of the period (day, month and so on) is computed in UTC for this
+      // type.
+      return Signature.scalar(argumentTypes, argumentTypes.get(0));
     }
     if (kind != TypeKind.TIMESTAMP && kind != TypeKind.VOID) {
       throw Arguments.wrongTypes(name, argumentTypes, name + "(timestamp)");

@@ -3,8 +3,8 @@ package io.nyala.semantics.builtin;
 import io.nyala.semantics.function.FunctionTable;
 
 /**
- * Declares functions that Hive has and Nyala does not support. Each has the reason that the error
- * message gives.
+ * Declares functions that Hive has and Nyala does not support. Calling one of them fails with an
+ * error that contains the reason declared here.
  */
 final class RefusedFunctions {
   private RefusedFunctions() {}

@@ -1,7 +1,8 @@
 /**
  * The list of built-in functions. Each function has one table entry with its types, documentation,
- * properties and kernel. To add a function, add an entry here and a method in {@code
- * io.nyala.semantics.kernel}. Read first: {@link io.nyala.semantics.builtin.BuiltInFunctions}.
+ * properties and kernel (the static method that implements it). To add a function, add an entry
+ * here and a method in {@code io.nyala.semantics.kernel}. Read first: {@link
+ * io.nyala.semantics.builtin.BuiltInFunctions}.
  */
 @NullMarked
 package io.nyala.semantics.builtin;

@@ -16,7 +16,10 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The kernels of casts: one method per pair of source and target kind. */
+/**
+ * The static methods (kernels) that implement casts. There is one method for each pair of source
+ * and target type.
+ */
 public final class CastKernels {
   private static final byte[] TRUE = {'T', 'R', 'U', 'E'};
   private static final byte[] FALSE = {'F', 'A', 'L', 'S', 'E'};
@@ -61,8 +64,9 @@ public final class CastKernels {
   }
 
   /**
-   * Converts a double to an integer as a Java cast does: saturates at the range of INT or BIGINT,
-   * then keeps the low bits.
+   * Converts a double to an integer of {@code bits} bits, as a Java cast does. The value is first
+   * clamped to the range of INT, or of BIGINT if {@code bits} is 64. Then its low {@code bits} bits
+   * are kept.
    */
   public static long toInteger(double value, int bits) {
     return bits == 64 ? (long) value : narrow((int) value, bits);
@@ -231,8 +235,8 @@ public final class CastKernels {
    */
   static void roundToDecimal(
       BigDecimal value, int precision, int scale, Int128 result, NullFlag nulls) {
-    // The number of digits before the decimal point. A negative value gives the number of leading
-    // zeros after the point.
+    // Count the digits before the decimal point. For a number below 0.1 the count is negative:
+    // 0.005 gives -2.
     long digits = value.precision() - (long) value.scale();
     if (value.signum() == 0 || digits < -scale) {
       result.set(0);

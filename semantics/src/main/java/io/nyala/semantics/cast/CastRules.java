@@ -14,12 +14,12 @@ import io.nyala.spi.type.TypeKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the kernel for a cast. */
+/** Chooses the kernel (the static method) that implements a cast. */
 public final class CastRules {
   private CastRules() {}
 
   /**
-   * Splits a cast to CHAR or VARCHAR from a type that is not text into two casts: to STRING, then
+   * Splits a cast from a non-string type to CHAR or VARCHAR into two casts: first to STRING, then
    * to the target type. Returns all other casts unchanged.
    */
   public static Expression.Cast normalize(Expression.Cast cast) {

@@ -10,8 +10,8 @@ import io.nyala.semantics.value.NullFlag;
 import io.nyala.semantics.value.TimestampHolder;
 
 /**
- * The kernels of casts from and to TIMESTAMP WITH LOCAL TIME ZONE. They use the session's time
- * zone.
+ * The static methods (kernels) that implement casts from and to TIMESTAMP WITH LOCAL TIME ZONE.
+ * They use the session's time zone.
  */
 public final class InstantKernels {
   private InstantKernels() {}
@@ -55,7 +55,10 @@ public final class InstantKernels {
     return instant.seconds;
   }
 
-  /** Returns the seconds since 1970. The format applies only to string arguments and is ignored. */
+  /**
+   * Returns the seconds since 1970. {@code format} is ignored, because unix_timestamp uses it only
+   * to parse string arguments.
+   */
   public static long unixTimestamp(TimestampHolder instant, ByteRange format) {
     return instant.seconds;
   }

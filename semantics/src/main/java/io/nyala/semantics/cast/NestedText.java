@@ -143,7 +143,8 @@ public final class NestedText {
     int characters = 0;
     for (int i = 0; i < bytes.length; i++) {
       byte b = bytes.at(i);
-      characters += (b & 0xC0) == 0x80 ? 0 : 1; // Skips UTF-8 continuation bytes.
+      // Count characters, not bytes: a UTF-8 continuation byte does not start a character.
+      characters += (b & 0xC0) == 0x80 ? 0 : 1;
       appendEscaped(b, out);
     }
     if (type instanceof CharType padded) {

@@ -67,7 +67,8 @@ public final class NumberText {
       i++;
     }
     int digits = i;
-    // Digits are subtracted, because the smallest BIGINT has no positive counterpart.
+    // Accumulate the value as a negative number, because the magnitude of the smallest BIGINT does
+    // not fit into a long.
     long value = 0;
     for (; i < end && data[i] >= '0' && data[i] <= '9'; i++) {
       int digit = data[i] - '0';

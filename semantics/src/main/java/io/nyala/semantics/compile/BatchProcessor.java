@@ -4,9 +4,9 @@ import io.nyala.spi.vector.VectorBatch;
 
 /**
  * Evaluates an optional filter and a list of projections for one operator of one task. It keeps
- * state between batches, such as compiled patterns, random generators and results per dictionary
- * entry. It is therefore not thread-safe; only the worker that runs the operator calls it. Does not
- * change the batches.
+ * state between batches, such as compiled patterns, random generators and cached results for the
+ * entries of dictionary-encoded columns. It is therefore not thread-safe; only the worker that runs
+ * the operator calls it. Does not change the batches.
  */
 public interface BatchProcessor {
   /**

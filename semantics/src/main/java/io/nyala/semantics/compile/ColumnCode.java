@@ -6,8 +6,8 @@ import io.nyala.spi.type.TypeKind;
 import java.util.List;
 
 /**
- * Generates the code that reads one column. The generated code binds the arrays of the column once
- * per batch and loads the value once per row.
+ * Generates the code that reads one column. The generated code stores the column's arrays in fields
+ * once per batch, and loads the value once per row.
  */
 record ColumnCode(
     int index, DataType type, String vectorClassName, List<String> arrayDeclarations) {
@@ -44,8 +44,8 @@ record ColumnCode(
   }
 
   /**
-   * Declares the fields and generates the code that binds them to an input view. {@code position}
-   * is the index of the view among the program's inputs.
+   * Generates the fields for the column's arrays, and the code that sets them from the input view.
+   * {@code position} is the index of that view in the generated method's parameter {@code views}.
    */
   void generateBinding(int position, StringBuilder fields, StringBuilder code) {
     String view = "view" + index;
@@ -78,7 +78,9 @@ record ColumnCode(
     return "ch" + index;
   }
 
-  /** Copies the fields to local variables at the start of a method. */
+  /**
+   * Generates the code that copies the column's fields to local variables at the start of a method.
+   */
   void generateLocals(StringBuilder code) {
     for (String array : arrayDeclarations) {
       code.append(arrayType(array)).append(' ').append(localName(array)).append(" = ");

@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Splits expressions that contain nested values into stages: parts that are evaluated over whole
- * columns, and the remaining expression, which can be compiled. See {@link StagedEvaluator}.
+ * Splits an expression that contains ARRAY, MAP or STRUCT values into two stages, because no code
+ * can be generated for such values. The first stage evaluates the subexpressions that use them (the
+ * columnar parts), a whole column at a time. The second stage is the remaining expression, which
+ * can be compiled. See {@link StagedEvaluator}.
  */
 final class ColumnStages {
   private final EvaluationContext context;
@@ -28,8 +30,9 @@ final class ColumnStages {
   }
 
   /**
-   * Returns whether a node has nested values as arguments or result, or is a function over whole
-   * columns.
+   * Returns whether a node must be evaluated a whole column at a time. This is the case if an
+   * argument or the result has a nested type, or if the node's function is implemented by a {@link
+   * ColumnKernel}.
    */
   private static boolean isColumnar(Expression node) {
     return node.type().isNested()

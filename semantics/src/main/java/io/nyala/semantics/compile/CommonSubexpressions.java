@@ -17,8 +17,8 @@ import java.util.SortedSet;
  */
 final class CommonSubexpressions {
   /**
-   * Maximum total number of nodes that are searched. For larger expressions, comparing the parts
-   * takes more time than sharing them could save.
+   * Maximum total number of expression nodes for which common subexpressions are searched. In
+   * larger expressions, the search would take more time than it could save.
    */
   private static final int MAX_NODES = 1_000;
 
@@ -76,9 +76,10 @@ final class CommonSubexpressions {
 
   /**
    * Returns groups of expressions that should be computed together, as lists of positions in {@code
-   * expressions}. Expressions are grouped if one of them always computes a subexpression that
-   * another needs. Expressions over a single column are only grouped with others over the same
-   * column, because they may be computed once per dictionary entry.
+   * expressions}. Two expressions are grouped if they share a subexpression and at least one of
+   * them computes it for every row. An expression that reads a single column is grouped only with
+   * expressions that read the same column. If that column is dictionary-encoded, the group can then
+   * be computed once per dictionary entry.
    */
   static List<List<Integer>> groupBySharedWork(List<Expression> expressions) {
     if (expressions.size() == 1) {

@@ -17,10 +17,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates one expression, or several with common subexpressions, with generated code. There are
- * two generated programs: one for flat columns and one for any encoding. Each is generated when it
- * is first needed, after a number of rows has been interpreted. An expression over a single
- * dictionary column is evaluated once per dictionary entry that occurs.
+ * Evaluates expressions with generated code: either one expression, or several that have common
+ * subexpressions. The first rows are interpreted, and code is generated only when more rows arrive.
+ * There are two variants of the code, each generated on first use: one for flat vectors and one for
+ * vectors of any encoding. If the only input column is dictionary-encoded, the expressions are
+ * evaluated once per dictionary entry instead of once per row.
  */
 final class CompiledEvaluator implements ExpressionEvaluator {
   private static final byte UNKNOWN = 0;
@@ -66,8 +67,8 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     this.columns = List.copyOf(read);
     this.deterministic = expressions.stream().allMatch(ExpressionAnalysis::isDeterministic);
     this.leakproof = expressions.stream().allMatch(ExpressionAnalysis::isLeakproof);
-    // Random numbers must come from one sequence, so evaluation never switches from the interpreter
-    // to compiled code.
+    // Compile non-deterministic expressions from the first row on. A later switch from the
+    // interpreter to compiled code would restart the sequence of random numbers.
     this.rowsToInterpret = deterministic ? interpretedRows : 0;
   }
 
@@ -106,9 +107,9 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   }
 
   /**
-   * Returns whether the flat program can be used. Non-deterministic expressions always use the
-   * general program: each program has its own random generator, so switching programs would restart
-   * the sequence.
+   * Returns whether the program for flat vectors can be used. Non-deterministic expressions always
+   * use the program for any encoding. Each program has its own random generator, so switching
+   * programs would restart the sequence.
    */
   private boolean isFlat(VectorView[] views, int size) {
     for (VectorView view : views) {
@@ -234,7 +235,10 @@ final class CompiledEvaluator implements ExpressionEvaluator {
     return buildAll(results);
   }
 
-  /** Returns a batch with the dictionary as the only column that the expression reads. */
+  /**
+   * Returns a batch whose rows are the entries of a dictionary. The entries fill every column,
+   * including the one column that the expressions read.
+   */
   private VectorBatch entryBatch(FlatVector entries) {
     Vector[] inputs = new Vector[columns.get(0) + 1];
     Arrays.fill(inputs, entries);

@@ -74,8 +74,8 @@ final class ExpressionAnalysis {
   }
 
   /**
-   * Returns the origin of the first call that comes from the text of a view or policy; empty if
-   * there is none.
+   * Returns the name of the view or policy from which a function call in the expression comes. If
+   * there are several such calls, the first one is used. Returns the empty string if there is none.
    */
   static String origin(Expression node) {
     if (node instanceof Expression.Call call && !call.origin().isEmpty()) {
@@ -122,8 +122,9 @@ final class ExpressionAnalysis {
   }
 
   /**
-   * Splits long AND, OR, CASE and COALESCE forms into nested shorter forms with the same result,
-   * and folds constant elements of IN lists.
+   * Prepares an expression for code generation. Splits an AND, OR, CASE or COALESCE that has many
+   * operands into equivalent nested nodes with fewer operands. Replaces constant expressions in IN
+   * lists by literals.
    */
   static Expression prepareForCompilation(Expression node) {
     List<Expression> children = new ArrayList<>();

@@ -58,8 +58,8 @@ public final class ExpressionCompiler {
   }
 
   /**
-   * Creates a compiler that never compiles, for tests and to switch off compilation on a production
-   * server.
+   * Creates an instance that interprets all expressions. Tests use it, and so does a server on
+   * which code generation is switched off.
    */
   public static ExpressionCompiler interpreting() {
     return new ExpressionCompiler(false, 0);
@@ -128,10 +128,10 @@ public final class ExpressionCompiler {
   }
 
   /**
-   * Evaluates some common shapes, so that they are compiled in advance. Has no effect on
-   * compilation if this compiler interprets the first rows. The first class that a process
-   * generates takes a third of a second, because the compiler and the functions must be loaded;
-   * later classes take a few milliseconds.
+   * Compiles and runs a few sample expressions, so that the first query does not have to load the
+   * Java compiler and the functions. Loading them takes a third of a second, while later classes
+   * take only a few milliseconds each. Compiles nothing if this instance interprets the first rows
+   * of each expression.
    */
   public void warmUp() {
     Expression number = new Expression.ColumnReference(0, DataType.BIGINT);
@@ -186,7 +186,7 @@ public final class ExpressionCompiler {
   }
 
   /**
-   * Returns the expression in the form from which code is generated; empty if it must be
+   * Returns the expression prepared for code generation. Returns empty if the expression must be
    * interpreted.
    */
   private Optional<Expression> compilableForm(Expression expression) {

@@ -16,8 +16,8 @@ record InputEvaluator(Expression expression) implements ExpressionEvaluator {
   }
 
   /**
-   * Returns one value per row. The result may keep the array {@code rows}, so nobody may change it
-   * afterwards.
+   * Returns one value per row. The result may keep a reference to the array {@code rows}, so the
+   * caller must not change that array afterwards.
    */
   Vector project(VectorBatch batch, int[] rows) {
     if (expression instanceof Expression.Literal literal) {

@@ -9,8 +9,8 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 
 /**
- * Evaluates an expression with the interpreter. Used for expressions that cannot be compiled, and
- * as the reference that tests compare compiled code with.
+ * Evaluates an expression with the interpreter. It is used for expressions that cannot be compiled.
+ * Tests also compare its results with those of compiled code.
  */
 final class InterpretedEvaluator implements ExpressionEvaluator {
   private final Interpreter interpreter;

@@ -17,7 +17,10 @@ sealed interface ProjectionStep {
    */
   long project(VectorBatch batch, int[] rows, int count, Vector[] columns);
 
-  /** Passes on input columns and literals. All of them share one copy of the selected positions. */
+  /**
+   * Outputs input columns and literals without computing anything. The output columns share one
+   * copy of the array of selected row positions.
+   */
   record PassThrough(List<Integer> outputs, List<InputEvaluator> evaluators)
       implements ProjectionStep {
     @Override

@@ -5,19 +5,20 @@ import io.nyala.semantics.vector.FlatVectorBuilder;
 import io.nyala.semantics.vector.VectorView;
 
 /**
- * Base class of generated classes. A generated class contains one loop over rows: either a filter
- * or a projection. Call {@link #begin} before each batch, then the method of the loop that the
- * class has.
+ * Base class of the classes that are generated for expressions. A generated class contains one loop
+ * over rows and overrides either {@link #filter} or {@link #project}. For each batch, call {@link
+ * #begin} and then the overridden method.
  */
 public abstract class RowProgram {
   /**
-   * Maximum number of rows between two checks for cancellation, since one row may take
-   * milliseconds. Public because Janino does not find protected constants of other packages.
+   * Maximum number of rows between two checks for cancellation. It is small because one row may
+   * take milliseconds. The constant is public because Janino, which compiles the generated classes,
+   * cannot access protected constants of other packages.
    */
   public static final int UNCHECKED_ROWS = 64;
 
   /**
-   * Buffers for intermediate string results, which other calls in the expression take as arguments.
+   * Buffers for intermediate strings: results of function calls that are arguments of other calls.
    */
   protected final BytesBuilder.Group texts = new BytesBuilder.Group();
 
@@ -28,12 +29,15 @@ public abstract class RowProgram {
   }
 
   /**
-   * Binds the program to the columns that it reads, in the order of {@link
+   * Stores the input columns of the next batch. They are in the order of {@link
    * GeneratedSource#columns}.
    */
   protected abstract void bind(VectorView[] columns, int batchSize);
 
-  /** Computes position i of each result from row {@code rows[i]}. */
+  /**
+   * Evaluates the expressions for the rows {@code rows[0]} to {@code rows[count - 1]}. The values
+   * for {@code rows[i]} are written to position i of the result builders.
+   */
   public void project(int[] rows, int count, FlatVectorBuilder[] results) {
     throw new IllegalStateException("project was called on a program that only filters");
   }

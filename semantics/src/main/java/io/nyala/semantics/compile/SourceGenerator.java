@@ -27,14 +27,18 @@ import java.util.function.Supplier;
 /**
  * Generates the Java source of expressions. The code per row is straight-line code over local
  * variables. Values that are not primitives, such as strings and 128-bit decimals, are held in
- * reusable fields, and kernels are called as static methods. Every node becomes a {@link
- * GeneratedValue}. A node that occurs several times is computed once, at a point that every row
- * passes. Large subtrees become methods of their own, so that the JIT can compile each of them.
+ * reusable fields, and SQL functions become calls of the static methods that implement them. Every
+ * node becomes a {@link GeneratedValue}. If a subexpression occurs several times, later occurrences
+ * reuse its value, unless that value was computed inside a branch that has ended. Large subtrees
+ * become methods of their own, so that the JIT can compile each of them.
  */
 final class SourceGenerator {
   private static final int MAX_NODES_PER_METHOD = 40;
 
-  /** Children of a large node get their own methods if they have more nodes than this. */
+  /**
+   * A child of a large node (see {@link #MAX_NODES_PER_METHOD}) gets its own method if it has more
+   * nodes than this.
+   */
   private static final int MAX_INLINE_CHILD_NODES = 12;
 
   /**
@@ -78,7 +82,9 @@ final class SourceGenerator {
 
   private GeneratedSource run(List<Expression> expressions, boolean filter) {
     String main = filter ? generateFilter(expressions.get(0)) : generateProjection(expressions);
-    String bind = generateBindMethod(); // May add to fields, so it runs first.
+    // Generate the bind method before the source is assembled, because generating it adds
+    // declarations to "fields".
+    String bind = generateBindMethod();
     String text =
         "private final io.nyala.semantics.value.NullFlag nf = new"
             + " io.nyala.semantics.value.NullFlag();\n"
@@ -102,8 +108,8 @@ final class SourceGenerator {
     generateColumnLocals(loop, main);
     main.append("int found = 0;\n").append(ROW_LOOP);
     generateRowLoads(loop, main);
-    // Every row is written, and the counter advances by arithmetic, because a branch would often
-    // be mispredicted.
+    // The generated filter has no branch, because a branch would often be mispredicted. It stores
+    // every row in the output array, and advances the counter only if the row passes.
     main.append(loop.code).append("kept[found] = r;\nfound += ");
     if (value.mayBeNull()) {
       main.append('!').append(value.isNull()).append(" & ");
@@ -113,8 +119,9 @@ final class SourceGenerator {
 
   private String generateProjection(List<Expression> expressions) {
     MethodBody loop = new MethodBody();
-    // The smallest expression comes first. A larger one may contain it in a branch that only some
-    // rows take, and a value that is computed there cannot be shared.
+    // Generate the smallest expression first, so that larger ones can reuse its value. A larger
+    // expression may compute the same value inside a conditional branch, from where it could not be
+    // reused.
     List<Integer> order = new ArrayList<>();
     expressions.forEach(expression -> order.add(order.size()));
     order.sort(Comparator.comparingInt(i -> countNodes(expressions.get(i))));
@@ -129,8 +136,8 @@ final class SourceGenerator {
       parameters.append(", ").append(builder).append(" result").append(i);
       arguments.append(", results[").append(i).append(']');
     }
-    // The computation is a separate method, because the JIT optimizes parameters better than
-    // elements of an array.
+    // The generated loop is a separate method that takes each result builder as a parameter,
+    // because the JIT optimizes parameters better than array elements.
     StringBuilder main = new StringBuilder("public void project(int[] rows, int count, ");
     main.append(builder).append("[] results) {\ncompute").append(arguments).append(");\n}\n");
     main.append("private void compute").append(parameters).append(") {\n");
@@ -258,8 +265,8 @@ final class SourceGenerator {
       Expression.Cast cast = CastRules.normalize(original);
       DataType from = cast.input().type();
       if (from.kind() == TypeKind.VOID) {
-        // The input is evaluated although the result is NULL, because it may throw, as an assertion
-        // does.
+        // Evaluate the input although the result is always NULL, because the input may throw an
+        // exception, as assert_true does.
         generateChild(cast.input(), body, isLargeParent);
         return generateLiteral(new Literal(cast.type(), null));
       }
@@ -343,8 +350,8 @@ final class SourceGenerator {
   }
 
   /**
-   * Declares the variable that receives a node's value: a local variable for primitive types, a
-   * field for holders.
+   * Declares the variable that receives a node's value: a local variable for primitive types, or a
+   * field with a reusable holder object for other types.
    */
   private String declareResultVariable(DataType type, MethodBody body) {
     Class<?> java = Kernel.javaType(type);

@@ -12,13 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Evaluates expressions that contain ARRAY, MAP or STRUCT values in two stages. First it evaluates
- * the parts that work on whole columns. Then it evaluates the remaining expression, which is
- * compiled, over a batch with the results of these parts as additional columns.
+ * Evaluates expressions that contain ARRAY, MAP or STRUCT values in two stages. The first stage
+ * evaluates the subexpressions that use such values (the parts), a whole column at a time. Their
+ * results are appended to the batch as additional columns. The second stage evaluates the remaining
+ * expression over that batch, with compiled code.
  *
  * <p>The first stage evaluates the parts for all rows, including rows for which a CASE would skip
- * them. If that fails, the interpreter evaluates the expression again with exact short-circuit
- * rules, so that only a row that needs the part can cause an error.
+ * them. If a part fails, the interpreter evaluates the whole expression again. The interpreter
+ * skips branches that are not taken, so an error is reported only if a row really needs the failing
+ * part.
  */
 final class StagedEvaluator implements ExpressionEvaluator {
   private final int inputColumnCount;
@@ -93,10 +95,11 @@ final class StagedEvaluator implements ExpressionEvaluator {
   }
 
   /**
-   * Rethrows an error unless it may have been caused by a value that the expression does not need,
-   * such as a value in a CASE branch that is not taken. Cancellation and lack of memory are always
-   * rethrown. BATCH_TOO_LARGE for a batch of several rows is rethrown too, because the caller can
-   * try again with fewer rows.
+   * Returns normally if the interpreter should evaluate the batch again, and rethrows the error
+   * otherwise. A second evaluation helps if the error may come from an unneeded value, such as one
+   * in a CASE branch that is not taken. Cancellation and lack of memory are always rethrown.
+   * BATCH_TOO_LARGE is rethrown if the batch has several rows, because the caller can retry with
+   * fewer rows.
    */
   private static void rethrowUnlessCausedByValue(NyalaException e, int rows) {
     boolean tooLarge = e.code() == ErrorCode.BATCH_TOO_LARGE && rows == 1;

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Marks errors with their origin (the name of the view or policy) if some of the expressions come
- * from views or policies. Generated code does not know which call failed, so the interpreter
- * evaluates the batch again to find it.
+ * Wraps a processor whose expressions come partly from views or policies, and marks each error with
+ * the name of the view or policy that caused it (the origin). Generated code does not record which
+ * function call failed, so after an error the interpreter evaluates the batch again to find that
+ * call.
  */
 final class TracingProcessor implements BatchProcessor {
   private final BatchProcessor processor;

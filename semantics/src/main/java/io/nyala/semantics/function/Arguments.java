@@ -43,7 +43,10 @@ public final class Arguments {
             + actual);
   }
 
-  /** Throws unless the number of arguments lies in the given range. */
+  /**
+   * Checks the number of arguments. Throws ARGUMENT_COUNT if it is below {@code minCount} or above
+   * {@code maxCount}.
+   */
   public static void count(
       String name, List<? extends DataType> actual, int minCount, int maxCount) {
     int n = actual.size();

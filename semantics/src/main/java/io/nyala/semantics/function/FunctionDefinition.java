@@ -98,7 +98,10 @@ public final class FunctionDefinition {
         : null;
   }
 
-  /** Returns the kernel of an overload, for the interpreter and the compiler. */
+  /**
+   * Returns the kernel of an overload: the static method that the interpreter and generated code
+   * call for each row.
+   */
   public Kernel kernel(List<DataType> parameterTypes, DataType returnType) {
     if (kernels == null) {
       throw new NyalaException(
@@ -109,8 +112,8 @@ public final class FunctionDefinition {
   }
 
   /**
-   * Creates the kernel over whole columns for one call site. Empty if the overload is implemented
-   * by {@link #kernel}.
+   * Creates the implementation that processes whole columns, for one occurrence of the function in
+   * an expression. Returns empty if the overload is evaluated row by row, see {@link #kernel}.
    */
   public Optional<ColumnKernel> columnKernel(List<DataType> parameterTypes) {
     boolean serves =

@@ -1,6 +1,6 @@
 package io.nyala.semantics.function;
 
-/** The kinds of functions, by the rows that they take and return. */
+/** The kinds of functions. They differ in how many rows they read and return. */
 public enum FunctionKind {
   /** Returns one value per row. Operators are scalar functions too. */
   SCALAR,

@@ -3,10 +3,11 @@ package io.nyala.semantics.function;
 /**
  * Properties of a function on which the optimizer and the policy rewriting rely.
  *
- * @param deterministic equal arguments give equal results within one query, so calls may be folded,
- *     merged and moved
- * @param leakproof the call never fails and reveals nothing about its arguments by its run time or
- *     by messages. A user's condition may then be evaluated before the row filter of a policy.
+ * @param deterministic equal arguments give equal results within one query, so the optimizer may
+ *     replace a call by its result, merge equal calls, and move calls
+ * @param leakproof the call never fails and reveals nothing about its arguments through its running
+ *     time or through messages. A user's predicate that calls only such functions may be evaluated
+ *     before the row filter of a policy.
  * @param stablePerQuery the result depends on constants of the query (time, zone, user). It is
  *     constant within a query but not across queries, so it must not be folded into a cached plan.
  */

@@ -17,8 +17,9 @@ import java.util.TreeMap;
  * their symbol ({@code +}, {@code <=}, {@code like}, {@code div}; unary minus is {@code negative}).
  * Immutable and thread-safe.
  *
- * <p>Aggregate functions have partial results, which tasks exchange. The list gives their columns
- * in order. s stands for the sum and n for the number of inputs that are not NULL.
+ * <p>In a distributed aggregation, tasks exchange partial results. The following list gives the
+ * columns of each function's partial result, in order. s stands for the sum and n for the number of
+ * inputs that are not NULL.
  *
  * <ul>
  *   <li>{@code count}: BIGINT n, never NULL (0 for no rows)
@@ -70,8 +71,9 @@ public final class FunctionRegistry {
   }
 
   /**
-   * Finds a scalar function, chooses its overload and returns the bound call. Adds implicit casts,
-   * and replaces functions that are alternative names of special forms by these forms.
+   * Returns the expression for a call of a scalar function. Chooses the overload and adds implicit
+   * casts. Some functions are replaced by an equivalent expression; for example, {@code nvl}
+   * becomes COALESCE.
    *
    * @throws NyalaException as {@link #resolve}
    */

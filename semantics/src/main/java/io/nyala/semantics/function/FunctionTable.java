@@ -32,8 +32,9 @@ public final class FunctionTable {
   }
 
   /**
-   * Documents a syntactic form or a session value, which the planner implements. Resolving it as an
-   * ordinary function is an error.
+   * Declares a name that the planner implements: syntax such as CASE, or a session value such as
+   * current_user(). The entry only provides documentation; resolving it as an ordinary function is
+   * an error.
    */
   public Entry form(String name, String summary) {
     return addDocumentationOnly(name, FunctionKind.FORM, summary);
@@ -160,15 +161,18 @@ public final class FunctionTable {
       return typesByConstants((name, actual, constants) -> newRule.resolve(name, actual));
     }
 
-    /** Declares overloads that also depend on the values of constant arguments. */
+    /**
+     * Declares a rule that computes the signature from the argument types and from the values of
+     * constant arguments.
+     */
     public Entry typesByConstants(ConstantSignatureRule newRule) {
       rule = newRule;
       return this;
     }
 
     /**
-     * Declares that the kernels are the methods named {@code method} of a class. The types of the
-     * arguments choose among them.
+     * Declares that the function is implemented by the static methods named {@code method} in the
+     * class {@code owner}. The argument types select one of these methods, see {@link Kernel#find}.
      */
     public Entry kernel(Class<?> owner, String method) {
       return kernels((arguments, result) -> Kernel.find(owner, method, arguments, result));
@@ -180,22 +184,26 @@ public final class FunctionTable {
       return this;
     }
 
-    /** Declares a kernel over whole columns that keeps no state between calls. */
+    /** Declares an implementation that processes whole columns and keeps no state between calls. */
     public Entry columns(ColumnKernel kernel) {
       return columnsPerSite(() -> kernel);
     }
 
     /**
-     * Declares a kernel over whole columns, of which each call site gets its own instance. If the
-     * function also has a kernel for single values, the kernel over columns is used only for calls
-     * with nested arguments.
+     * Declares an implementation that processes whole columns and may keep state. Each occurrence
+     * of the function in an expression gets its own instance. If the function also has a row-by-row
+     * {@link Kernel}, this implementation is used only for calls with ARRAY, MAP, STRUCT or
+     * UNIONTYPE arguments.
      */
     public Entry columnsPerSite(Supplier<ColumnKernel> newColumns) {
       columnKernelFactory = newColumns;
       return this;
     }
 
-    /** Declares that calls are replaced by other expressions when they are bound. */
+    /**
+     * Declares that a call of the function is replaced by another expression after its overload has
+     * been chosen.
+     */
     public Entry rewrite(Rewrite newRewrite) {
       rewrite = newRewrite;
       return this;

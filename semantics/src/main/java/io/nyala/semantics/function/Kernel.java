@@ -17,22 +17,23 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The implementation of one overload: a public static method over primitives and reusable holders.
- * The interpreter and compiled code both call it. The method has these parameters, in this order:
+ * The implementation of one overload: a public static method whose parameters are primitives and
+ * reusable holder objects. The interpreter and compiled code both call it. The method has these
+ * parameters, in this order:
  *
  * <ol>
- *   <li>the arguments by physical kind: {@code boolean} for BOOLEAN, {@code long}, {@code double},
- *       {@link Int128}, {@link TimestampHolder} or {@link ByteRange}. A function with any number of
- *       arguments of one kind takes one array of these. With {@link NullAware}, a null flag follows
- *       each argument.
+ *   <li>the arguments, each in the Java type for its SQL type: {@code boolean} for BOOLEAN, {@code
+ *       long}, {@code double}, {@link Int128}, {@link TimestampHolder} or {@link ByteRange}. A
+ *       function with any number of arguments of one kind takes one array of these. With {@link
+ *       NullAware}, a null flag follows each argument.
  *   <li>{@code int} constants that depend on the types only (scales, precisions, lengths)
  *   <li>{@link EvaluationContext}, and one state object with a public constructor without
- *       parameters. Each instance of a call site has its own state object (compiled patterns,
- *       digests, buffers).
+ *       parameters. Each occurrence of the function in an expression (a call site) has its own
+ *       state object in each evaluator (compiled patterns, digests, buffers).
  *   <li>the holder that receives the result, unless the result is primitive: {@link Int128}, {@link
  *       TimestampHolder}, {@link BytesBuilder} (append) or {@link ByteRange} (a view of an argument
  *       or constant)
- *   <li>{@link NullFlag}, if the result may be NULL although no argument is
+ *   <li>{@link NullFlag}, if the result may be NULL for arguments that are not NULL
  * </ol>
  */
 public record Kernel(
@@ -49,8 +50,8 @@ public record Kernel(
   }
 
   /**
-   * Caches the methods of a class, because {@code Class.getMethods} copies all of them on every
-   * call and each folded constant looks up a kernel.
+   * Caches the methods of each class. {@code Class.getMethods} copies all methods on every call,
+   * and constant folding looks up a kernel for every constant expression.
    */
   private static final ClassValue<List<Method>> METHODS =
       new ClassValue<>() {
@@ -68,9 +69,9 @@ public record Kernel(
 
   /**
    * Finds the public static method {@code name} of {@code owner} whose first parameters accept the
-   * argument types. A method over {@link Int128} is also used for decimals of up to 18 digits if
-   * there is no narrower method. The caller then widens the arguments and takes the low half of the
-   * result.
+   * argument types. Decimals of up to 18 digits are normally passed as {@code long}. If no method
+   * takes them in that form, a method that takes {@link Int128} is used. The caller then widens the
+   * arguments and uses the low 64 bits of the result.
    *
    * @throws IllegalStateException if there is no such method; a test checks that every function of
    *     the registry has its kernels

@@ -3,7 +3,10 @@ package io.nyala.semantics.function;
 import io.nyala.spi.type.DataType;
 import java.util.List;
 
-/** Returns the kernel for the exact types of an overload. */
+/**
+ * Chooses the static method ({@link Kernel}) that implements a function for the given parameter and
+ * return types.
+ */
 @FunctionalInterface
 public interface KernelRule {
   Kernel kernel(List<DataType> parameterTypes, DataType returnType);

@@ -40,9 +40,9 @@ public record ResolvedFunction(FunctionDefinition definition, Signature signatur
   }
 
   /**
-   * Returns the expression for a call of a scalar function. Adds the implicit casts. Functions that
-   * are alternative names of a special form ({@code if}, {@code nvl}, {@code isnull}, {@code
-   * nullif}, …) return that form.
+   * Returns the expression for a call of a scalar function. Adds the implicit casts. Some functions
+   * are replaced by an equivalent expression; for example, {@code if} becomes CASE and {@code nvl}
+   * becomes COALESCE.
    */
   public Expression bind(List<Expression> arguments) {
     List<Expression> converted = new ArrayList<>(arguments.size());

@@ -5,7 +5,8 @@ import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
- * Rewrites a call to other expressions, for functions that are alternative names of a special form.
+ * Replaces a function call by an equivalent expression. For example, {@code if} becomes CASE and
+ * {@code nvl} becomes COALESCE.
  */
 @FunctionalInterface
 public interface Rewrite {

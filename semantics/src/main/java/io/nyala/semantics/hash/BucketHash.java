@@ -29,7 +29,8 @@ public final class BucketHash {
   }
 
   /**
-   * Hashes rows of bucket columns in their declared order.
+   * Computes the bucket hash of each row. {@code columns} are the table's bucket columns, in their
+   * declared order.
    *
    * @param out receives one hash per row
    */

@@ -45,16 +45,16 @@ public final class HiveHashes {
   }
 
   /**
-   * Hashes a FLOAT. As in Hive, the bits of the value are first converted to a float as if they
-   * were an integer.
+   * Hashes a FLOAT. To match Hive, the IEEE 754 bits are read as an int, that int is converted
+   * numerically to a float, and the bits of this float are hashed.
    */
   public static int ofFloat(double value) {
     return Murmur3.hashInt(Float.floatToRawIntBits((float) Float.floatToIntBits((float) value)));
   }
 
   /**
-   * Hashes a DOUBLE. As in Hive, the bits of the value are first converted to a double as if they
-   * were an integer.
+   * Hashes a DOUBLE. To match Hive, the IEEE 754 bits are read as a long, that long is converted
+   * numerically to a double, and the bits of this double are hashed.
    */
   public static int ofDouble(double value) {
     double positive = value == 0 ? 0 : value;
@@ -66,8 +66,9 @@ public final class HiveHashes {
   }
 
   /**
-   * Hashes a decimal: the shortest big-endian two's complement form of the unscaled value without
-   * trailing zeros.
+   * Hashes a decimal. Trailing zeros after the decimal point are removed first. The hash is
+   * computed over the unscaled value, written as big-endian two's complement in as few bytes as
+   * possible.
    */
   public static int ofDecimal(long high, long low, int scale, HashScratch scratch) {
     Int128 value = scratch.value;

@@ -89,8 +89,8 @@ public final class LiteralSet {
   }
 
   /**
-   * Returns, for the first {@code size} positions, whether the value is in the set. The result at
-   * NULL positions is arbitrary.
+   * Looks up the first {@code size} values of a column. Element i of the result is true if value i
+   * is in the set; it is arbitrary if value i is NULL.
    */
   public boolean[] contains(VectorView values, int size) {
     boolean[] found = new boolean[size];

@@ -15,8 +15,8 @@ import java.util.List;
 /**
  * Computes Hive's hashes of nested values. Arrays and structs combine the hashes of their elements
  * and fields as 31·h + next. The hash of a map is the sum over its entries of the key's hash XOR
- * the value's hash. As in Hive, the murmur variant hashes the values of maps with the older hash
- * function. Use one instance per call.
+ * the value's hash. As in Hive, the murmur variant hashes the values of maps with the algorithm of
+ * hash(), not with Murmur3. Use one instance per call.
  */
 public final class NestedHash {
   private final boolean murmur;

@@ -16,10 +16,10 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The engine's own fast 64-bit hash for joins, aggregations and exchanges. Equal values of one type
- * have equal hashes on every machine and in every vector encoding. NULLs have the same hash; so do
- * 0.0 and −0.0, and all NaNs. The hash is never stored, so it may change between versions.
- * Stateless and thread-safe.
+ * A fast 64-bit hash for joins, aggregations and the partitioning of rows among tasks. It is
+ * independent of Hive's hashes. Equal values of one type have equal hashes on every machine and in
+ * every vector encoding. NULLs have the same hash; so do 0.0 and −0.0, and all NaNs. The hash is
+ * never stored, so it may change between versions. Stateless and thread-safe.
  */
 public final class ValueHash {
   private static final VarHandle LONG_VIEW =
@@ -70,8 +70,9 @@ public final class ValueHash {
   /**
    * Hashes rows.
    *
-   * @param seed selects one of many independent hash functions. An exchange and a hash table below
-   *     it use different seeds, so that their distributions are independent.
+   * @param seed selects one of many independent hash functions. An exchange, which partitions rows
+   *     among tasks, uses a different seed than the hash tables of these tasks. Otherwise the rows
+   *     of one task would be spread unevenly over its hash table.
    * @param out receives one hash per row
    */
   public static void hash(Vector[] columns, int size, long seed, long[] out) {

@@ -27,8 +27,9 @@ import java.util.Optional;
  */
 public final class ConstantFolder {
   /**
-   * Maximum size in bytes of a literal in a plan. Even a short expression can describe a constant
-   * that is too large for the coordinator; executors compute such constants.
+   * Maximum size in bytes of a literal that folding may create. Even a short expression can produce
+   * a value that is too large for the coordinator's memory. Such an expression stays in the plan,
+   * and the executors compute it.
    */
   private static final int MAX_LITERAL_BYTES = 64 << 10;
 
@@ -38,7 +39,10 @@ public final class ConstantFolder {
    */
   private static final int MAX_NESTED_LITERAL_BYTES = 1 << 20;
 
-  /** Literals up to this size are always folded and are not charged to the total limit. */
+  /**
+   * Results up to this size in bytes are always folded. They do not count towards {@link
+   * #MAX_TOTAL_LITERAL_BYTES}.
+   */
   private static final int SMALL_LITERAL_BYTES = 1 << 10;
 
   private static final int MAX_TOTAL_LITERAL_BYTES = 16 << 20;
@@ -55,8 +59,8 @@ public final class ConstantFolder {
   }
 
   /**
-   * Creates a folder that also folds functions that depend on the query's time, zone or user. The
-   * plan can then be used for this query only.
+   * Creates a folder for one query. It also folds functions whose result depends on the query's
+   * start time, time zone or user, so the resulting plan must not be reused for other queries.
    */
   public static ConstantFolder forQuery(EvaluationContext context) {
     return new ConstantFolder(Optional.of(context));
@@ -102,7 +106,7 @@ public final class ConstantFolder {
     try {
       var vector = Interpreter.evaluate(result, new VectorBatch(1), context.orElse(NO_QUERY));
       long withParts = remainingBytes;
-      // The literals of the children are replaced, so their bytes no longer count.
+      // The new literal replaces the literals of the children, so return their bytes to the budget.
       remainingBytes = before;
       if (tryChargeLiteral(vector, result.type())) {
         return new Literal(result.type(), Literals.value(vector, 0, result.type()));
@@ -152,7 +156,8 @@ public final class ConstantFolder {
       return folds;
     }
     if (expression instanceof Expression.Cast cast) {
-      // Plans are cached per time zone, so a folded cast does not bind the plan to the query.
+      // A cast that depends on the time zone does not set boundToQuery, because the plan cache
+      // keeps separate plans for each time zone.
       return context.isPresent() || !CastRules.dependsOnZone(cast.input().type(), cast.type());
     }
     return true;

@@ -36,8 +36,8 @@ public final class Interpreter {
   private static final long TRUE = 1;
 
   /**
-   * Up to this number of values or rows, values are compared pairwise instead of looked up in a
-   * hash table.
+   * IN compares values one by one if its list or the batch has at most this many entries. Otherwise
+   * it may look them up in a hash table.
    */
   private static final int MAX_LINEAR_SEARCH = 8;
 
@@ -138,8 +138,8 @@ public final class Interpreter {
   }
 
   /**
-   * Charges an intermediate result to the limit of all intermediate results. Throws if their total
-   * size exceeds the limit.
+   * Adds the size of an intermediate result to {@link #intermediateBytes}. Throws if the total
+   * exceeds {@link BytesBuilder#GROUP_LIMIT}.
    */
   private void chargeIntermediate(Vector value) {
     intermediateBytes += ValueBytes.ownedBytes(value);
@@ -159,8 +159,8 @@ public final class Interpreter {
     Expression.Cast cast = CastRules.normalize(original);
     DataType from = cast.input().type();
     if (from.kind() == TypeKind.VOID) {
-      // The input is evaluated although the result is NULL, because it may throw, as an assertion
-      // does.
+      // Evaluate the input although the result is always NULL, because the input may throw an
+      // exception, as assert_true does.
       evaluate(cast.input(), batch);
       return Literals.toVector(new Literal(cast.type(), null), batch.size());
     }

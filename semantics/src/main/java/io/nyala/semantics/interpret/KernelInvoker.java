@@ -21,8 +21,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one kernel by reflection for each row of its argument vectors. Keeps the state of the call
- * site between batches. Not thread-safe.
+ * Calls the static method that implements a function or cast (a {@link Kernel}) by reflection, once
+ * for each row of the argument vectors. Keeps the method's state object, such as a compiled
+ * pattern, between batches. Not thread-safe.
  */
 final class KernelInvoker {
   private final Kernel kernel;
@@ -106,8 +107,8 @@ final class KernelInvoker {
   }
 
   /**
-   * Clears the references to the last row's strings. They point to arrays with the strings of all
-   * rows, which must not stay in memory longer than the batch.
+   * Clears the string arguments of the last row. Each of them refers to the byte array of a whole
+   * column, and would keep that array in memory after the batch is done.
    */
   private void clearTextArguments() {
     for (int i = 0; i < parameters.length; i++) {

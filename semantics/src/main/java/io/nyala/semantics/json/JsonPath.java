@@ -21,7 +21,7 @@ public final class JsonPath {
   /**
    * The part of a path between two dots.
    *
-   * @param key null for a part that only has indexes, which follows a root that is an array
+   * @param key the member name; null if the step has only indexes, as in {@code $[0]}
    */
   private record Step(@Nullable String key, List<Integer> indexes) {}
 
@@ -41,7 +41,10 @@ public final class JsonPath {
     this.steps = steps;
   }
 
-  /** Parses a path. Returns null if the text is not a valid path; callers then find nothing. */
+  /**
+   * Parses a path. Returns null if the path is invalid; callers treat such a path as matching
+   * nothing.
+   */
   public static @Nullable JsonPath parse(String text) {
     if (text.isEmpty() || text.charAt(0) != '$') {
       return null;

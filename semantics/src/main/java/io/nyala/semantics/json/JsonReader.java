@@ -248,7 +248,9 @@ final class JsonReader {
       return Double.valueOf(number);
     }
     if (number.length() > MAX_DIGITS) {
-      throw malformed(); // Parsing a number takes time proportional to the square of its length.
+      // Reject very long integers, because parsing takes time proportional to the square of their
+      // length.
+      throw malformed();
     }
     return number.length() < 19 ? (Number) Long.valueOf(number) : new BigInteger(number);
   }

@@ -1,7 +1,8 @@
 /**
- * JSON as {@code get_json_object} needs it. {@link io.nyala.semantics.json.JsonPath} (read it
- * first) selects among the values that {@link io.nyala.semantics.json.JsonReader} parses. This is
- * not a general JSON library: numbers and escapes are printed as Hive prints them.
+ * The JSON parser and path evaluator of {@code get_json_object}. {@link
+ * io.nyala.semantics.json.JsonPath} (read it first) selects among the values that {@link
+ * io.nyala.semantics.json.JsonReader} parses. This is not a general JSON library: numbers and
+ * escapes are printed as Hive prints them.
  */
 @NullMarked
 package io.nyala.semantics.json;

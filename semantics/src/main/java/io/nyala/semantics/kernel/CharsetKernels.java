@@ -17,8 +17,8 @@ public final class CharsetKernels {
   private CharsetKernels() {}
 
   /**
-   * Caches the character set that was last looked up by name. Not thread-safe; each call site has
-   * its own instance.
+   * Caches the character set that was last looked up by name. Not thread-safe; each occurrence of a
+   * function in an expression has its own instance.
    */
   public static final class NamedCharset {
     private final ByteRange lastName = new ByteRange();

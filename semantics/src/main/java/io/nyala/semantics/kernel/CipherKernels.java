@@ -19,8 +19,8 @@ public final class CipherKernels {
   private CipherKernels() {}
 
   /**
-   * Caches the cipher that was initialized with the most recent key. Not thread-safe; each call
-   * site has its own instance.
+   * Caches the cipher that was initialized with the most recent key. Not thread-safe; each
+   * occurrence of a function in an expression has its own instance.
    */
   public static final class Aes {
     private final ByteRange lastKey = new ByteRange();

@@ -6,8 +6,9 @@ import io.nyala.semantics.value.Int128;
 import io.nyala.semantics.value.TimestampHolder;
 
 /**
- * Comparisons, one group of methods per physical kind. NaN equals itself and is greater than any
- * other number; −0.0 equals 0.0. Strings are compared by bytes.
+ * Implements the comparison operators, greatest and least, with one overload for each Java
+ * representation of values. NaN equals itself and is greater than any other number; −0.0 equals
+ * 0.0. Strings are compared by bytes.
  */
 public final class ComparisonKernels {
   private ComparisonKernels() {}

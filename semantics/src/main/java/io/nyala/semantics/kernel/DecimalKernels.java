@@ -15,8 +15,7 @@ import java.util.List;
  * scale. A result with more digits than its precision is NULL.
  *
  * <p>Values of up to 18 digits are computed with {@code long}, wider ones with 128 bits. If an
- * intermediate value needs more than 128 bits, arithmetic of arbitrary width is used; only this
- * path allocates.
+ * intermediate value needs more than 128 bits, BigDecimal is used. Only that case allocates memory.
  */
 public final class DecimalKernels {
   private static final long[] POWERS_OF_TEN = new long[19];
@@ -31,7 +30,7 @@ public final class DecimalKernels {
 
   private DecimalKernels() {}
 
-  /** Returns 10 to the power of 0…18. */
+  /** Returns 10 to the power of {@code exponent}, which must be between 0 and 18. */
   public static long power(int exponent) {
     return POWERS_OF_TEN[exponent];
   }

@@ -2,7 +2,10 @@ package io.nyala.semantics.kernel;
 
 import io.nyala.semantics.value.Int128;
 
-/** Reusable buffers of the decimal kernels. Each call site has its own instance. */
+/**
+ * Temporary 128-bit values that decimal operations reuse for each row, to avoid allocation. Each
+ * occurrence of an operation in an expression has its own instance.
+ */
 public final class DecimalScratch {
   final Int128 left = new Int128();
   final Int128 right = new Int128();

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentKernels {
   private DocumentKernels() {}
 
-  /** Caches the last JSON path. Not thread-safe; each call site has its own instance. */
+  /**
+   * Caches the last JSON path. Not thread-safe; each occurrence of a function in an expression has
+   * its own instance.
+   */
   public static final class CompiledPath {
     private final ByteRange lastText = new ByteRange();
     private boolean hasCachedPath;
@@ -76,7 +79,7 @@ public final class DocumentKernels {
     return found == null ? 0 : found;
   }
 
-  /** Returns the number, rounded to a float. */
+  /** Returns the numeric result of an XPath expression, rounded to FLOAT precision. */
   public static double xpathFloat(
       ByteRange document,
       ByteRange path,
@@ -87,8 +90,9 @@ public final class DocumentKernels {
   }
 
   /**
-   * Returns the number without its fraction, saturated at the range of the type; NaN becomes 0.
-   * Java converts doubles in the same way.
+   * Returns the numeric result of an XPath expression as an integer of {@code bits} bits. The
+   * conversion is that of a Java cast: the fraction is dropped, the value is clamped to the range
+   * of int or long and then narrowed, and NaN becomes 0.
    */
   public static long xpathInteger(
       ByteRange document,

@@ -95,8 +95,8 @@ public final class EncodingKernels {
   }
 
   /**
-   * Decodes Base64 as leniently as Hive's decoder: skips characters outside the alphabet and drops
-   * a final character that is too short to form a byte.
+   * Decodes Base64 as leniently as Hive does. Characters outside the Base64 alphabet are skipped.
+   * If the last group has only one character, it is dropped, because its 6 bits do not form a byte.
    */
   public static void unbase64(ByteRange text, BytesBuilder result) {
     byte[] kept = new byte[text.length];
@@ -167,8 +167,9 @@ public final class EncodingKernels {
       if (digit < 0) {
         break;
       }
-      // The comparisons are signed, as in Hive. A value in the upper half of the unsigned range
-      // therefore wraps around.
+      // On overflow, the value becomes the largest unsigned long. As in Hive, the comparisons are
+      // signed, so the overflow of a value of 2^63 or more is not detected and the value wraps
+      // around.
       if (value >= limit && Long.divideUnsigned(-1L - digit, from) < value) {
         value = -1L;
         break;

@@ -34,8 +34,8 @@ public final class FormatKernels {
   private FormatKernels() {}
 
   /**
-   * Caches a number format until the digits or the pattern change. Each call site has its own
-   * instance.
+   * Caches a number format until the digits or the pattern change. Each occurrence of a function in
+   * an expression has its own instance.
    */
   public static final class NumberFormat {
     private final ByteRange lastPattern = new ByteRange();

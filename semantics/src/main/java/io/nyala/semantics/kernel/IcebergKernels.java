@@ -49,7 +49,7 @@ public final class IcebergKernels {
       bytes[Long.BYTES + i] = (byte) (value.low >> (Long.SIZE - Byte.SIZE * (i + 1)));
     }
     int start = 0;
-    // skips leading bytes that only repeat the sign bit of the next byte
+    // Skip leading bytes that only repeat the sign bit of the next byte.
     while (start < bytes.length - 1 && bytes[start] == bytes[start + 1] >> (Byte.SIZE - 1)) {
       start++;
     }
@@ -73,7 +73,8 @@ public final class IcebergKernels {
   /** Rounds the unscaled value of a decimal down to a multiple of {@code width}. */
   public static void truncateDecimal(Int128 value, long width, int precision, Int128 result) {
     requirePositive(width);
-    // Horner's rule over 32 bits at a time; width is below 2^31, so no step overflows
+    // Compute the 128-bit value modulo width: first the high half, then the low half in two steps
+    // of 32 bits. No step overflows, because width is below 2^31.
     long remainder = Math.floorMod(value.high, width);
     remainder = (remainder << Integer.SIZE | value.low >>> Integer.SIZE) % width;
     remainder = (remainder << Integer.SIZE | (value.low & 0xffffffffL)) % width;

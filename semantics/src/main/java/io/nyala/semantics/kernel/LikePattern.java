@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Matches strings against a LIKE pattern. Keeps the pattern compiled until it changes. {@code %}
  * matches any run of characters and {@code _} any single character. A backslash makes a following
- * {@code %} or {@code _} literal; elsewhere it stands for itself. A pattern without {@code _} is
- * matched by a search for its literal parts in order. Not thread-safe; each call site has its own
- * instance.
+ * {@code %} or {@code _} literal; any other backslash is an ordinary character. A pattern without
+ * {@code _} is matched by a search for its literal parts in order. Not thread-safe; each occurrence
+ * of a function in an expression has its own instance.
  */
 public final class LikePattern {
   private static final int ANY_RUN = -1;
@@ -26,8 +26,9 @@ public final class LikePattern {
   private CancellationToken cancellation = new CancellationToken();
 
   /**
-   * The pattern if it is a literal, which never changes. A literal is compared by identity, because
-   * comparing its bytes would take as long as matching.
+   * The compiled pattern if it is an SQL literal; null otherwise. A literal never changes, so an
+   * identity check shows that it is already compiled. Comparing its bytes for each row would take
+   * as long as matching.
    */
   private @Nullable ByteRange literalPattern;
 
@@ -85,9 +86,7 @@ public final class LikePattern {
     return compiled && Arrays.equals(source, 0, source.length, pattern.data, pattern.start, end);
   }
 
-  /**
-   * Makes long matches stop when the query of the given context is cancelled. Returns this pattern.
-   */
+  /** Sets the query context whose cancellation stops long matches. Returns this pattern. */
   LikePattern cancellableBy(EvaluationContext context) {
     cancellation = context.cancellation();
     return this;

@@ -5,10 +5,16 @@ import io.nyala.semantics.value.ByteRange;
 import io.nyala.semantics.value.BytesBuilder;
 
 /**
- * The mask functions of Ranger's policies over text, integers and dates. The first character of a
- * replacement text is used; an empty text leaves the characters of that class unchanged. Digits of
- * numbers are replaced by a digit; an empty text leaves them unchanged. For parts of a date, −1
- * leaves the part unchanged.
+ * Implements the mask functions of Ranger's policies for strings, integers and dates.
+ *
+ * <p>In a string, each class of characters (upper case, lower case, digit, other) is replaced by
+ * the first character of the corresponding argument. An empty argument leaves that class unchanged.
+ *
+ * <p>In an integer, digits are replaced by the digit in the argument {@code number}. If that
+ * argument is empty or is not a single digit, they are replaced by 1.
+ *
+ * <p>In a date, the day, month and year are replaced by the corresponding arguments. The argument
+ * −1 leaves that part unchanged.
  */
 public final class MaskKernels {
   private static final int KEEP_CHARACTER = -1;
@@ -137,9 +143,9 @@ public final class MaskKernels {
   }
 
   /**
-   * Returns the digit that replaces the digits of a number, or 1 if the argument is not a digit. As
-   * in Hive, the argument -1 leaves the characters of strings unchanged, but never the digits of
-   * numbers.
+   * Returns the digit that replaces the digits of a masked number: the argument if it is a single
+   * digit, otherwise 1. The SQL argument -1 ("keep unchanged") arrives here as an empty string. As
+   * in Hive, it works only for strings; the digits of a number are still replaced.
    */
   private static int replacementDigit(ByteRange number) {
     int digit = number.length == 1 ? Character.digit(number.at(0), 10) : -1;
@@ -229,8 +235,8 @@ public final class MaskKernels {
 
   /**
    * Masks a date. The month is counted from 0. A day after the end of the month becomes the last
-   * day of the month. A replacement outside of its range counts as omitted, as in Hive's {@code
-   * MaskTransformer}.
+   * day of the month. If {@code day}, {@code month} or {@code year} is out of range, its default is
+   * used, as in Hive's {@code MaskTransformer}.
    */
   public static long maskDate(
       long date,

@@ -345,7 +345,8 @@ public final class MathKernels {
     }
     int cut = (int) Math.max(0, fromScale - digits);
     truncate(value, cut, scratch, result);
-    // Compare twice the remainder with the unit.
+    // Decide the rounding direction by comparing the remainder with (unit - remainder). The
+    // remainder is larger if it exceeds half of the unit.
     Int128 rest = scratch.left;
     if (rest.isNegative()) {
       rest.negate();

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32;
 
-/** The message digests of one call site. Each is created on first use. Not thread-safe. */
+/**
+ * The MessageDigest objects for one occurrence of a function in an expression. Each is created on
+ * first use and reused for later rows. Not thread-safe.
+ */
 public final class MessageDigests {
   private final Map<String, MessageDigest> digests = new HashMap<>();
   private final CRC32 crc = new CRC32();

@@ -7,7 +7,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.UUID;
 
-/** The kernels of assert_true, enforce_constraint and uuid. */
+/** Implements the SQL functions assert_true, enforce_constraint and uuid. */
 public final class MiscKernels {
   private MiscKernels() {}
 

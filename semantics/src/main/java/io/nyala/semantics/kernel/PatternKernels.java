@@ -21,7 +21,8 @@ public final class PatternKernels {
   }
 
   /**
-   * The compiled patterns of one call site, by their position among the arguments. Not thread-safe.
+   * The compiled patterns of one likeall or likeany call, indexed by argument position. Not
+   * thread-safe.
    */
   public static final class LikePatterns {
     private final List<LikePattern> patterns = new ArrayList<>();

@@ -3,7 +3,10 @@ package io.nyala.semantics.kernel;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** The random numbers of one call site. The first call sets the seed, as for java.util.Random. */
+/**
+ * The random generator for one occurrence of rand() in an expression. It is seeded by the first
+ * call of {@link #next}; the seeds of later calls are ignored.
+ */
 public final class RandomSource {
   private @Nullable Random random;
 

@@ -129,7 +129,7 @@ public final class StringKernels {
 
   /**
    * Changes the case of a string in pieces, because the JDK needs quadratic time for letters such
-   * as the sharp s and the capital sigma. A piece ends after a space if it has one, because the
+   * as the sharp s and the capital sigma. Where possible, a piece ends after a space, because the
    * lower-case form of a sigma depends on its position in the word.
    */
   private static void changeCase(
@@ -278,9 +278,10 @@ public final class StringKernels {
   }
 
   /**
-   * Returns the position of the n-th occurrence at or after a position, which is counted from 1.
-   * Positions below 1 count from the end; 0 is the position after the last character. The search
-   * then goes backwards. Occurrences may overlap.
+   * Returns the position of the n-th occurrence of {@code part} in {@code text}; 0 if there is
+   * none. If {@code position} is 1 or more, the search starts at that character and goes forwards.
+   * Otherwise {@code position} counts from the end, with 0 just after the last character, and the
+   * search goes backwards. Occurrences may overlap.
    */
   public static long instr(
       ByteRange text, ByteRange part, long position, long n, EvaluationContext context) {
@@ -341,8 +342,8 @@ public final class StringKernels {
     }
     int from = Utf8.offset(text, 0, position - 1);
     if (part.length == 0) {
-      // The empty text is found before the first character, unless the position is beyond the
-      // end.
+      // An empty search string is always found at position 1, unless the start position is beyond
+      // the end of the text.
       return position - 1 <= Utf8.charactersBefore(text, text.length) ? 1 : 0;
     }
     int offset = Utf8.indexOf(text, part, from);
@@ -384,7 +385,9 @@ public final class StringKernels {
     if (characters <= 0) {
       return;
     }
-    int padCharacters = Math.max(1, Utf8.length(pad)); // invalid UTF-8 may have no characters
+    // Use at least 1 to avoid a division by zero: invalid UTF-8 may consist of continuation bytes
+    // only.
+    int padCharacters = Math.max(1, Utf8.length(pad));
     result.append(pad, characters / padCharacters);
     long left = characters % padCharacters;
     if (left > 0) {
@@ -442,8 +445,8 @@ public final class StringKernels {
   }
 
   /**
-   * Replaces each character of {@code from} by the character at the same position of {@code to}, or
-   * removes it if {@code to} is too short.
+   * Translates the characters of {@code text}. A character that occurs in {@code from} is replaced
+   * by the character at the same position in {@code to}, or is removed if {@code to} is too short.
    */
   public static void translate(
       ByteRange text,

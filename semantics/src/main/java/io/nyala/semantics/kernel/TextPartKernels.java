@@ -133,7 +133,8 @@ public final class TextPartKernels {
   }
 
   /**
-   * {@code str_to_map(text, between entries, between key and value)}. Both separators are patterns.
+   * Implements {@code str_to_map(text, entrySeparator, keyValueSeparator)}. Both separators are
+   * regular expressions.
    */
   public static ColumnKernel toMap() {
     RegularExpression entries = new RegularExpression();
@@ -182,7 +183,10 @@ public final class TextPartKernels {
     }
   }
 
-  /** Splits a text and removes empty parts at the end, unless all parts are empty. */
+  /**
+   * Splits a string at the matches of a pattern. Removes empty parts at the end, but always keeps
+   * the first part.
+   */
   private static List<String> split(
       RegularExpression expression, ByteRange text, ByteRange pattern, ColumnCall call) {
     List<String> parts =

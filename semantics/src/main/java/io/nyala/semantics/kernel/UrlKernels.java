@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 public final class UrlKernels {
   private UrlKernels() {}
 
-  /** Caches the parts of the last URL. Not thread-safe; each call site has its own instance. */
+  /**
+   * Caches the parts of the last URL. Not thread-safe; each occurrence of a function in an
+   * expression has its own instance.
+   */
   public static final class ParsedUrl {
     private final ByteRange lastText = new ByteRange();
     private boolean hasCachedUrl;

@@ -10,8 +10,9 @@ public final class Utf8 {
   private static final int NOT_FOUND = Integer.MIN_VALUE / 2;
 
   /**
-   * Number of comparisons, besides those of the first byte, after which {@link #indexOf} switches
-   * to the Knuth-Morris-Pratt algorithm.
+   * Limit for the byte comparisons that a naive search spends on partial matches. The search may
+   * use this many, plus 8 for each position that it has passed. Beyond that, {@link #indexOf}
+   * switches to the Knuth-Morris-Pratt algorithm.
    */
   private static final int MAX_NAIVE_COMPARISONS = 10_000;
 
@@ -35,8 +36,9 @@ public final class Utf8 {
   }
 
   /**
-   * Returns the offset, relative to the range, of the character that lies {@code characters}
-   * characters after offset {@code from}. The result is at most the range's length.
+   * Starts at the byte offset {@code from}, skips {@code characters} characters, and returns the
+   * byte offset reached. Offsets are relative to the start of {@code text}. The result is at most
+   * the length of {@code text}.
    */
   public static int offset(ByteRange text, int from, long characters) {
     byte[] data = text.data;
@@ -119,11 +121,13 @@ public final class Utf8 {
 
   /**
    * Searches with the Knuth-Morris-Pratt algorithm, which compares no byte of the text more than
-   * twice. This is faster for repetitive parts such as "aaaaab" in texts such as "aaaaaaaaa".
+   * twice. This is faster than the naive search for repetitive input, such as a search for "aaaaab"
+   * in "aaaaaaaaa".
    */
   private static int indexOfWithKmp(
       byte[] data, int from, int end, byte[] part, int partStart, int partLength) {
-    // For each prefix of the part: the length of its longest proper prefix that is also a suffix.
+    // borders[i] is the length of the longest proper prefix of part[0..i] that is also a suffix of
+    // part[0..i].
     int[] borders = new int[partLength];
     for (int i = 1, k = 0; i < partLength; i++) {
       while (k > 0 && part[partStart + i] != part[partStart + k]) {

@@ -36,7 +36,8 @@ import org.xml.sax.SAXParseException;
 /**
  * Evaluates XPath 1.0 over XML texts. Documents come from users, so document type declarations are
  * rejected. This prevents references to files or URLs and the expansion of entities. The path is
- * kept compiled until it changes. Not thread-safe; each call site has its own instance.
+ * kept compiled until it changes. Not thread-safe; each occurrence of a function in an expression
+ * has its own instance.
  */
 public final class XmlPath {
   private static final ErrorHandler SILENT =
@@ -62,14 +63,16 @@ public final class XmlPath {
   private static final int MAX_NODES = BytesBuilder.LIMIT >> 6;
 
   /**
-   * Number of steps that the JDK's evaluator takes in a fraction of a second. Evaluations that may
-   * take more steps use the cancellable form of the path.
+   * Maximum estimated number of steps for which the path is evaluated without checks for
+   * cancellation. The JDK's evaluator takes a fraction of a second for them. Above this limit,
+   * {@link #compileCancellable} is used.
    */
   private static final double MAX_UNGUARDED_STEPS = 1e7;
 
   /**
-   * Number of characters that the JDK's evaluator copies or compares in a fraction of a second.
-   * Evaluations that may read more use the cancellable form of the path.
+   * Maximum estimated number of copied or compared characters for which the path is evaluated
+   * without checks for cancellation. The JDK's evaluator takes a fraction of a second for them.
+   * Above this limit, {@link #compileCancellable} is used.
    */
   private static final double MAX_UNGUARDED_CHARACTERS = 2e8;
 
@@ -91,19 +94,30 @@ public final class XmlPath {
    */
   private static final Pattern SYSTEM_PROPERTY = Pattern.compile("system-property\\s*+\\(");
 
-  /** An always-true predicate. Reading its variable checks whether the query was cancelled. */
+  /**
+   * An XPath predicate that is always true. It is inserted into paths to make them cancellable:
+   * each time the evaluator reads the variable {@code $running}, the variable resolver checks
+   * whether the query was cancelled.
+   */
   private static final String GUARD = "[$running]";
 
-  /** Number of nodes that the evaluator adds to its own index in a fraction of a second. */
+  /**
+   * Maximum number of nodes that the JDK's evaluator may index without checks for cancellation.
+   * That takes a fraction of a second. Larger documents use {@link #withIndexing}.
+   */
   private static final int EASY_NODES = 100_000;
 
-  /** Visits each node of the document with a check for cancellation, and selects none. */
+  /**
+   * An XPath expression that visits every node of the document and selects none. It checks for
+   * cancellation at each node.
+   */
   private static final String INDEXING = "/descendant::node()[not($running)]";
 
   /**
-   * Matches the parts of a path that can cause a nested loop over the nodes: a predicate, a step to
-   * the parent, and a step after {@code //} or a named axis (XPath 1.0, sections 2 and 3.7). Group
-   * 1 matches string literals, so that their content is not mistaken for such parts.
+   * Matches the parts of a path that can cause a nested loop over the nodes. These are predicates,
+   * steps to the parent, steps that follow {@code //}, and steps that follow a named axis (XPath
+   * 1.0, sections 2 and 3.7). Group 1 matches string literals, so that their content is not
+   * mistaken for such parts.
    */
   private static final Pattern LOOP =
       Pattern.compile(
@@ -248,11 +262,12 @@ public final class XmlPath {
   }
 
   /**
-   * Returns an expression with the path's result that visits all nodes first. The evaluator adds
-   * nodes to an index when a step passes them. That takes most of the time for a large document,
-   * and a step passes no guard for nodes that it does not select.
+   * Returns an expression that has the same result as the path, but first visits all nodes with
+   * checks for cancellation. The JDK's evaluator adds each node to an internal index when it first
+   * passes that node, which takes most of the time for a large document. The path's own {@link
+   * #GUARD} predicates cannot interrupt that work, because they run only for selected nodes.
    *
-   * @param plain the result if the longer expression exceeds the JDK's limits
+   * @param plain the expression to return if the extended expression exceeds the JDK's size limits
    */
   private XPathExpression withIndexing(
       ByteRange path, boolean withGuards, QName type, XPathExpression plain) {
@@ -261,7 +276,9 @@ public final class XmlPath {
     if (type.equals(XPathConstants.STRING)) {
       form = "concat(%s, %s)";
     } else if (type.equals(XPathConstants.NUMBER)) {
-      form = "-count(%s) + number(%s)"; // adding a negative zero keeps the sign of a zero
+      // The count is always 0. It is negated because adding -0 leaves every number unchanged,
+      // including -0.
+      form = "-count(%s) + number(%s)";
     } else if (type.equals(XPathConstants.BOOLEAN)) {
       form = "boolean(%s) or boolean(%s)";
     } else {
@@ -373,7 +390,8 @@ public final class XmlPath {
         DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
         factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
         factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-        // otherwise nodes are created during the evaluation, all children of an element at once
+        // Create all DOM nodes while parsing, where cancellation is checked. By default they would
+        // be created during the evaluation, all children of an element at once.
         factory.setFeature("http://apache.org/xml/features/dom/defer-node-expansion", false);
         factory.setExpandEntityReferences(false);
         parser = factory.newDocumentBuilder();

@@ -17,8 +17,9 @@ import org.w3c.dom.NodeList;
 import org.w3c.dom.Text;
 
 /**
- * Cancellable forms of the operations that {@link XmlPathRewriter} replaces: comparisons of node
- * sets (XPath 1.0, section 3.4) and searches in texts (section 4.2).
+ * XPath extension functions that check for cancellation while they run. {@link XmlPathRewriter}
+ * uses them to replace slow operations of the JDK: comparisons of node sets (XPath 1.0, section
+ * 3.4) and string searches (section 4.2).
  */
 final class XmlPathFunctions implements XPathFunctionResolver {
   /**
@@ -142,7 +143,10 @@ final class XmlPathFunctions implements XPathFunctionResolver {
     return false;
   }
 
-  /** Returns the greatest or the least number of the nodes; NaN if no node is a number. */
+  /**
+   * Converts the string values of the nodes to numbers, and returns the greatest or the least.
+   * Returns NaN if no value is a number.
+   */
   private double minOrMax(NodeList nodes, boolean greatest) {
     double extreme = Double.NaN;
     for (int i = 0, size = nodes.getLength(); i < size; i++) {

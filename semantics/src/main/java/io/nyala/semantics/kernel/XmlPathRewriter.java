@@ -8,16 +8,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites the operations of a valid XPath 1.0 expression for which the JDK takes quadratic time
- * without visiting a node. Comparisons of two node sets and searches in texts become calls of
- * {@link XmlPathFunctions}. Tokens and precedence follow section 3 of the specification.
+ * Rewrites a valid XPath 1.0 expression so that its evaluation can be cancelled. The JDK takes
+ * quadratic time to compare two node sets or to search in a string, and cannot be stopped during
+ * these operations. This class replaces them with calls of {@link XmlPathFunctions}. Tokens and
+ * operator precedence follow section 3 of the XPath specification.
  */
 final class XmlPathRewriter {
   /**
    * A rewritten path.
    *
    * @param isChanged whether a slow operation of the path was rewritten
-   * @param comparesNodes whether the path may convert a text once for each node of a set
+   * @param comparesNodes whether the original path compares a node set with another node set or
+   *     with a string, so that the JDK may convert a string once for each node
    * @param searchesTexts whether the path searches for a text that is not a literal
    * @param longestLiteral length of the longest literal that a rewritten search looks for
    * @param copies how many strings the path concatenates; at least 1
@@ -57,8 +59,8 @@ final class XmlPathRewriter {
   private static final int NODE_PAIR_COST = 100;
 
   /**
-   * Maximum length of a literal whose search is not rewritten. Such a search takes about as long as
-   * copying the searched string.
+   * Maximum length of a search string literal for which the JDK's own search is kept. Searching for
+   * such a short literal takes about as long as copying the searched string.
    */
   private static final int MAX_SHORT_LITERAL_LENGTH = 16;
 
@@ -215,8 +217,8 @@ final class XmlPathRewriter {
       union |= token.equals("|");
     }
     if (union) {
-      // Close the union with a predicate. Otherwise the JDK treats a following path or call as
-      // another member of the union.
+      // Wrap the union in parentheses and add an always-true predicate. Otherwise the JDK would
+      // treat a path or function call that follows as another member of the union.
       text.insert(signs, '(').append(")[true()]");
     }
     if (position == start + 2
@@ -267,8 +269,9 @@ final class XmlPathRewriter {
             : TEXT_FUNCTIONS.contains(name) ? Kind.TEXT : Kind.OTHER;
     copies += name.equals("concat") ? arguments.size() - 1 : 0;
     if (name.equals("id")) {
-      // id() never finds a node, because IDs need a document type declaration, which is rejected.
-      // Drop the argument, whose words the JDK would compare with each other.
+      // Replace the argument of id() by an empty string, because the JDK would take quadratic time
+      // to compare its words with each other. The result does not change: id() never finds a node,
+      // since IDs need a document type declaration and such documents are rejected.
       changed = true;
       searchesTexts = true;
       return new Operand("id('')", kind);

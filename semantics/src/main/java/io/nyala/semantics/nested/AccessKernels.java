@@ -42,8 +42,8 @@ public final class AccessKernels {
   }
 
   /**
-   * Returns a field of a struct or a member of a union. A member is NULL if the union has a value
-   * of another member.
+   * Returns a field of a struct or a member of a union. For a union, the result is NULL in the rows
+   * whose tag selects another member.
    */
   static Vector child(Vector input, DataType type, int index) {
     VectorView structs = VectorView.of(input);
@@ -64,7 +64,11 @@ public final class AccessKernels {
     return alignWithView(structs, values, input.size());
   }
 
-  /** Maps values that are parallel to the view's flat vector to the positions of the view. */
+  /**
+   * Applies the view's dictionary or constant encoding to {@code values}. {@code values} has one
+   * entry for each entry of the view's flat vector. The result has one entry for each row of the
+   * view.
+   */
   private static Vector alignWithView(VectorView view, Vector values, int size) {
     int[] ids = view.ids(size);
     return ids == null && values.size() == size
@@ -81,8 +85,8 @@ public final class AccessKernels {
   }
 
   /**
-   * Returns an element by its number from 0, or the value of a key. The result is NULL if there is
-   * none.
+   * Implements {@code a[i]} and {@code m[k]}. Array indexes start at 0. The result is NULL if the
+   * element or key does not exist.
    */
   public static Vector index(ColumnCall call) {
     VectorView nested = call.view(0);

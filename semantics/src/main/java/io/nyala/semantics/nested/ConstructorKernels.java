@@ -38,8 +38,8 @@ public final class ConstructorKernels {
   }
 
   /**
-   * Creates a map from alternating keys and values. If keys are equal, the last value is kept at
-   * the position of the first.
+   * Creates a map from alternating keys and values. If a key occurs several times, its entry has
+   * the position of the first occurrence and the value of the last.
    */
   public static Vector map(ColumnCall call) {
     VectorView[] views = call.views();
@@ -105,8 +105,8 @@ public final class ConstructorKernels {
   }
 
   /**
-   * Works as {@link #struct} with every second argument. The arguments between them are the names,
-   * which are already in the type.
+   * Implements named_struct, whose arguments are alternating field names and values. Only the
+   * values are used, because the result type already contains the names.
    */
   public static Vector namedStruct(ColumnCall call) {
     List<Vector> fields = new java.util.ArrayList<>();

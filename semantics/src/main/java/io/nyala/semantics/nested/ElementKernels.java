@@ -200,7 +200,10 @@ public final class ElementKernels {
     return sortByKeys(call, arrays, List.of(arrays.child(0)), true);
   }
 
-  /** Sorts structs by some fields, which are given by name. The last name may be ASC or DESC. */
+  /**
+   * Sorts an array of structs by the fields that the other arguments name. The last argument may
+   * instead be the sort direction, ASC or DESC.
+   */
   public static Vector sortBy(ColumnCall call) {
     VectorView arrays = call.view(0);
     var struct = (io.nyala.spi.type.DataType.StructType) call.type().children().get(0);
@@ -346,7 +349,8 @@ public final class ElementKernels {
     if (type instanceof DataType.CharType padded) {
       int blanks = padded.length();
       for (int i = 0; i < part.length; i++) {
-        blanks -= (part.at(i) & 0xC0) == 0x80 ? 0 : 1; // Skips UTF-8 continuation bytes.
+        // Count characters, not bytes: a UTF-8 continuation byte does not start a character.
+        blanks -= (part.at(i) & 0xC0) == 0x80 ? 0 : 1;
       }
       for (; blanks > 0; blanks--) {
         text.append((byte) ' ');

@@ -6,8 +6,8 @@ import io.nyala.semantics.vector.VectorView;
 import java.util.Arrays;
 
 /**
- * A set of values from columns of one type. NULL may be an element. The set stores references to
- * the positions of the values and no copies.
+ * A set of values from columns of one type. NULL may be an element. The set does not copy the
+ * values; it stores the column and position of each.
  */
 public final class ElementSet {
   private VectorView[] views = new VectorView[8];

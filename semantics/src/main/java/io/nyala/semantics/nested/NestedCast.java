@@ -14,8 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Casts nested values by casting their child columns as a whole. The result shares ranges and nulls
- * with the input. A UNIONTYPE can also be cast to a STRUCT of its members.
+ * Casts nested values by casting their child columns as a whole. The result shares the arrays of
+ * offsets, lengths and NULL flags with the input. A UNIONTYPE can also be cast to a STRUCT of its
+ * members.
  */
 public final class NestedCast {
   /** Casts a column of values that are not nested. */

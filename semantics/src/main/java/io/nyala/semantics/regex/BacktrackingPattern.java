@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * A user's regular expression, compiled for Java's backtracking matcher so that every match can be
  * stopped. {@link GuardedText} stops a match when the matcher reads a character. If the matcher
  * could run for a long time without reading one, {@link CheckpointWriter} adds checkpoints to the
- * expression. Otherwise the expression runs unchanged. Not thread-safe.
+ * expression: lookaheads that always succeed and at which the match can also be stopped. Otherwise
+ * the expression runs unchanged. Not thread-safe.
  */
 final class BacktrackingPattern {
   /** Expressions up to this length compile in a fraction of a second, whatever they contain. */
@@ -23,18 +24,24 @@ final class BacktrackingPattern {
    */
   private static final int MAX_LENGTH = 1 << 22;
 
-  /** Maximum of a long expression's length times {@link CheckpointWriter.Estimate#passes}. */
+  /**
+   * Limit for the compilation work of a long expression. The work is estimated as the expression's
+   * length multiplied by {@link CheckpointWriter.Estimate#passes}.
+   */
   private static final long MAX_COMPILER_STEPS = 50_000_000L;
 
   /**
-   * Java prepares a Boyer-Moore search for an expression that starts with plain characters, in
-   * quadratic time. Longer expressions get {@link #EMPTY_PREFIX}, which prevents that.
+   * Maximum length of an expression that is compiled unchanged. If an expression starts with
+   * literal characters, Java builds a Boyer-Moore table for them, which takes quadratic time.
+   * Longer expressions get {@link #EMPTY_PREFIX} in front, so that they do not start with a
+   * literal.
    */
   private static final int MAX_BOYER_MOORE_LENGTH = 4_096;
 
   /**
-   * Matches the empty string. It ends with {@code (?)}, which cannot be repeated. So an expression
-   * that starts with a quantifier such as {@code *} does not apply it to this prefix.
+   * A prefix that matches the empty string. It ends with the empty flag group {@code (?)}, which
+   * cannot be repeated. This keeps a quantifier at the start of the user's expression, such as
+   * {@code *}, from applying to the prefix.
    */
   private static final String EMPTY_PREFIX = "(?:)(?)";
 
@@ -45,12 +52,16 @@ final class BacktrackingPattern {
   private static final double MAX_STEPS_WITHOUT_READ = 5e7;
 
   /**
-   * Number of start positions that the matcher may try between two checks of {@link GuardedText},
-   * even on a short text.
+   * Even in a short text, the matcher may try this many start positions between two cancellation
+   * checks of {@link GuardedText}. An expression that is too slow for this many positions always
+   * gets checkpoints.
    */
   private static final int MIN_POSITIONS = 256;
 
-  /** With the flag {@code c}, Java sorts the combining marks of a letter in quadratic time. */
+  /**
+   * Maximum number of consecutive combining marks in a text if the expression has the flag {@code
+   * (?c)} (canonical equivalence). Java sorts these marks in quadratic time.
+   */
   private static final int MAX_COMBINING_MARKS = 1_000;
 
   private final String source;
@@ -86,7 +97,10 @@ final class BacktrackingPattern {
     return source;
   }
 
-  /** Returns whether only the limits of this class bound the time to compile the expression. */
+  /**
+   * Returns whether the expression is longer than {@link #SHORT_LENGTH}. Compiling such an
+   * expression can be slow, so it should be compiled only by this class, which limits the work.
+   */
   boolean isLong() {
     return source.length() > SHORT_LENGTH;
   }
@@ -107,7 +121,9 @@ final class BacktrackingPattern {
       try {
         pattern = compile(CheckpointWriter.write(source));
       } catch (PatternSyntaxException | StackOverflowError e) {
-        throw tooComplex(e); // Pattern reports its own stack overflow as a syntax error
+        // The original expression is valid, so a PatternSyntaxException here means that Pattern ran
+        // out of stack, which it reports as a syntax error.
+        throw tooComplex(e);
       }
       withCheckpoints = pattern;
     }

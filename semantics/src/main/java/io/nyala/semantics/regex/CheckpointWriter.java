@@ -4,14 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates how long a valid Java regular expression can work without reading a character, and
- * writes the expression again with checkpoints. {@link GuardedText} counts only reads, so it cannot
- * detect this work. Examples are counted repetitions of empty groups, chains of alternatives that
- * are all empty, and anchors that fail at each position of a long text.
+ * rewrites the expression with checkpoints at which the match can be stopped. {@link GuardedText}
+ * normally checks for cancellation when a character is read, so it would not notice this work.
+ * Examples of such work are counted repetitions of empty groups, chains of alternatives that are
+ * all empty, and anchors that fail at each position of a long text.
  *
- * <p>A checkpoint is a lookahead that always succeeds. A matcher with transparent bounds calls
- * {@code length()} on the text at each lookahead, where the match can be stopped. There is a
- * checkpoint at the start of each group and after each choice, so the work between two checkpoints
- * is linear in the length of the expression.
+ * <p>A checkpoint is a lookahead that always succeeds. If {@code Matcher.useTransparentBounds} is
+ * on, the matcher calls {@code length()} on the text at each lookahead, and GuardedText can stop
+ * the match in that call. There is a checkpoint at the start of each group and after each choice,
+ * so the work between two checkpoints is linear in the length of the expression.
  *
  * <p>The syntax follows OpenJDK's {@code java.util.regex.Pattern}, including the places where the
  * flag {@code x} skips blanks and comments.
@@ -28,21 +29,23 @@ final class CheckpointWriter {
   /**
    * The work that an expression can do without reading a character.
    *
-   * @param steps an upper bound of the steps without a read, for one start position
+   * @param steps an upper bound for the matcher steps that read no character, for one start
+   *     position
    * @param normalizes whether the expression has the flag {@code c}, canonical equivalence
-   * @param passes how often Java's compiler may go over one part of the expression. It examines a
-   *     repeated group again for each group around it, and reads the rest of the expression at each
-   *     lookbehind
+   * @param passes how often {@code Pattern.compile} may process the same part of the expression. It
+   *     examines a repeated group again for each enclosing group, and it scans the rest of the
+   *     expression at each lookbehind
    */
   record Estimate(double steps, boolean normalizes, int passes) {}
 
   /**
-   * Upper bounds for a part of an expression.
+   * Upper bounds for the work of a subexpression.
    *
-   * @param optional whether the part can match the empty text
-   * @param ways how often the part can pass control to the next part without a read
-   * @param steps the steps that the part can take without a read
-   * @param length the length of a match
+   * @param optional whether the subexpression can match the empty string
+   * @param ways in how many ways the subexpression can succeed without reading a character. The
+   *     matcher tries the rest of the expression once for each way
+   * @param steps how many steps the subexpression can take without reading a character
+   * @param length the maximum length of a match
    */
   private record Part(boolean optional, double ways, double steps, double length) {
     static final Part CHARACTER = new Part(false, 1, 1, 2);
@@ -89,14 +92,20 @@ final class CheckpointWriter {
     this.target = target;
   }
 
-  /** Also accepts an invalid expression, and then estimates the part before the mistake. */
+  /**
+   * Estimates the work of an expression. If the expression is invalid, the estimate covers the part
+   * before the syntax error.
+   */
   static Estimate estimate(String expression) {
     CheckpointWriter reader = new CheckpointWriter(expression, null);
     double steps = reader.readAlternatives().steps();
     return new Estimate(steps, reader.normalizes, 1 + reader.maxDepth + reader.lookbehinds);
   }
 
-  /** Returns an expression with checkpoints that has the same matches and groups. */
+  /**
+   * Returns the expression with checkpoints inserted. Its matches and capturing groups do not
+   * change.
+   */
   static String write(String expression) {
     StringBuilder target = new StringBuilder();
     CheckpointWriter writer = new CheckpointWriter(expression, target);
@@ -121,7 +130,9 @@ final class CheckpointWriter {
       for (int j = i + 2; j < end; j++) {
         char c = expression.charAt(j);
         if (isDigit(c) && j == i + 2) {
-          result.append("\\x3"); // Hex form, so the digit cannot extend a preceding escape.
+          // Write the digit as a hexadecimal escape, so that it cannot become part of an escape
+          // that precedes it.
+          result.append("\\x3");
         } else if (c < 0x80 && !Character.isLetterOrDigit(c)) {
           result.append('\\');
         }
@@ -228,7 +239,8 @@ final class CheckpointWriter {
 
   private Part readAtom() {
     int start = position;
-    Part atom = Part.EMPTY; // Java treats a count without an atom as repeating the empty string.
+    Part atom = Part.EMPTY;
+    // Java treats a count such as {3} without a preceding atom as a repetition of the empty string.
     if (peek() != '{') {
       atom =
           switch (take()) {
@@ -310,7 +322,7 @@ final class CheckpointWriter {
     ignoresWhitespace = outerComments;
     unixLines = outerUnixLines;
     if (ahead || behind) {
-      // A lookbehind tries each start that the length of its body allows.
+      // A lookbehind runs its body once for each possible match length.
       body = new Part(true, 1, (behind ? body.length() + 1 : 1) * (body.steps() + body.ways()), 0);
     }
     Part group = readRepetition(body);
@@ -343,7 +355,8 @@ final class CheckpointWriter {
       if (c == '[') {
         var unused = readCharacterClass();
       } else if (c != '&' || !accept('&')) {
-        // With the flag x, Java drops a single & before a blank and takes what follows as a member.
+        // With the flag x, Java ignores a single & that is followed by white space, and treats the
+        // next character as a member of the class.
         int end = position;
         readClassMember(c == '&' && peek() != END && position > end ? take() : c);
       }

@@ -12,8 +12,9 @@ import io.nyala.spi.session.CancellationToken;
  */
 final class GuardedText implements CharSequence {
   /**
-   * Number of steps between two checks for cancellation. One step of {@link LinearPattern} may take
-   * as long as thousands of steps of a backtracking match.
+   * Number of steps between two checks for cancellation. It is small, because one step of the RE2
+   * matcher ({@link LinearPattern}) may take as long as thousands of steps of Java's backtracking
+   * matcher.
    */
   private static final int CANCELLATION_CHECK_INTERVAL = 1 << 6;
 

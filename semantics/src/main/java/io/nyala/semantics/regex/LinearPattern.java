@@ -12,15 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pattern finds the same matches as the Java expression, in texts for which {@link
  *     #matchesLikeJava} is true
- * @param isAsciiOnly the expression has the same meaning for ASCII texts only, because it ignores
- *     case or contains word boundaries
+ * @param isAsciiOnly whether the translation is valid only for ASCII input. This is the case if the
+ *     expression ignores case or contains word boundaries
  * @param hasLineEndAnchor the expression contains a {@code $}, which in Java also matches before a
  *     line break at the end of the text
- * @param hasExactBounds matches have the same bounds as in Java. This is false if a repeated part
- *     can match the empty text, because Java and RE2 end such repetitions differently.
- * @param hasExactGroups groups have the same bounds as in Java. RE2/J locates groups by searching
- *     only the match plus one character, so it may detect an end of text or a word boundary that
- *     does not exist.
+ * @param hasExactBounds whether matches start and end at the same positions as in Java. This is
+ *     false if a repeated part can match the empty text, because Java and RE2 end such repetitions
+ *     differently.
+ * @param hasExactGroups whether capturing groups start and end at the same positions as in Java. To
+ *     locate groups, RE2/J matches again on a substring: the match plus one character. At the end
+ *     of that substring it may see an end of text or a word boundary that the full text does not
+ *     have.
  */
 record LinearPattern(
     Pattern pattern,
@@ -46,7 +48,8 @@ record LinearPattern(
         && LinearPatternReader.LINE_ENDS.indexOf(text.charAt(length - 1)) >= 0) {
       return false;
     }
-    // Java may also start a match between the two surrogates of a character.
+    // Reject texts with surrogates, because Java, unlike RE2, may start a match between the two
+    // surrogates of a character.
     return text.chars().noneMatch(c -> isAsciiOnly ? c > 0x7F : Character.isSurrogate((char) c));
   }
 }

@@ -17,9 +17,8 @@ final class LinearPatternReader {
   private static final int MAX_SIZE = 1_000;
 
   /**
-   * Maximum length of the source. This limit is needed in addition to {@link #MAX_SIZE}, which
-   * ignores members of character classes and empty alternatives although RE2 takes time to compile
-   * them.
+   * Maximum length of the Java expression. {@link #MAX_SIZE} alone is not enough: it does not count
+   * members of character classes or empty alternatives, although RE2 takes time to compile them.
    */
   private static final int MAX_LENGTH = 10_000;
 
@@ -44,7 +43,7 @@ final class LinearPatternReader {
   private int groupCount;
   private long size;
 
-  /** Whether there are alternatives outside groups. */
+  /** Whether the expression contains a {@code |} outside of all groups. */
   private boolean hasOuterChoice;
 
   private boolean ascii;
@@ -147,7 +146,8 @@ final class LinearPatternReader {
     }
     target.append(source, begin, position);
     hasExactBounds &= !empty;
-    // Java may report a group from an iteration that it later discarded.
+    // Groups inside a repetition may differ, because Java may report a group from an iteration that
+    // it later discarded.
     hasExactGroups &= captured == groupCount;
     return empty || optional;
   }
@@ -198,7 +198,8 @@ final class LinearPatternReader {
 
   private boolean writeEndAnchor() {
     target.append("\\z");
-    // Otherwise RE2/J would mistake the end of the match for the end of the text.
+    // Groups are exact only if this anchor ends the whole expression. Otherwise RE2/J, when it
+    // locates groups, could mistake the end of the match for the end of the text.
     hasExactGroups &= position == source.length() && !hasOuterChoice;
     return true;
   }

@@ -21,7 +21,7 @@ public final class NameExpression implements Predicate<String> {
 
   /**
    * Compiles an expression. Returns empty if the text is not a regular expression, is longer than
-   * 1,000 characters, or can only be matched by backtracking, as back references can.
+   * 1,000 characters, or uses a feature that needs backtracking, such as a back reference.
    */
   public static Optional<NameExpression> of(String expression, boolean ignoreCase) {
     if (expression.length() > MAX_LENGTH) {

@@ -12,11 +12,12 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches Java regular expressions in bounded time. Matching can be cancelled. If backtracking
- * takes too many steps or too much stack, {@link LinearPattern} finds the matches instead. If that
- * class does not support the expression, backtracking starts again with a higher limit, and the
- * match fails at that limit instead of blocking its thread. The expression is kept compiled until
- * it changes. Not thread-safe; each call site has its own instance.
+ * Matches Java regular expressions in bounded time. Matching can be cancelled. Java's backtracking
+ * matcher is tried first, with a low step limit. If it exceeds that limit or the stack, the
+ * linear-time matcher RE2 ({@link LinearPattern}) is used. If RE2 does not support the expression,
+ * Java's matcher runs again with a higher limit. Exceeding that limit is an error, so a match never
+ * blocks its thread for long. The expression is kept compiled until it changes. Not thread-safe;
+ * each occurrence of a function in an expression has its own instance.
  */
 public final class RegularExpression {
   /**
@@ -41,9 +42,9 @@ public final class RegularExpression {
   private boolean firstAttemptExceededLimit;
 
   /**
-   * Matches a text and returns the result of {@code consumer}, which receives the matches. The
-   * matches are only valid inside {@code consumer}. {@code consumer} may be called a second time
-   * from the start.
+   * Finds the matches of a pattern in a text, passes them to {@code consumer}, and returns the
+   * consumer's result. The matches are valid only during that call. If a matcher gives up, {@code
+   * consumer} is called again with another matcher, so it must be able to start over.
    *
    * @throws NyalaException SEMANTIC_ERROR if the pattern is invalid or takes too long for the text;
    *     the reason of the cancellation if the query was cancelled
@@ -56,7 +57,8 @@ public final class RegularExpression {
     BacktrackingPattern current = pattern(pattern);
     String value = text.toString();
     CancellationToken cancellation = context.cancellation();
-    cancellation.check(); // Checked per value, because many short matches add up.
+    // Check once for each value, because many short matches can take long in total.
+    cancellation.check();
     if (!firstAttemptExceededLimit) {
       long stepLimit = FIRST_ATTEMPT_STEPS + FIRST_ATTEMPT_STEPS_PER_CHARACTER * value.length();
       try {
@@ -64,7 +66,7 @@ public final class RegularExpression {
             backtracking(current, new GuardedText(value, cancellation, stepLimit)));
       } catch (TooManyStepsException | StackOverflowError e) {
         firstAttemptExceededLimit = true;
-        // nothing bounds the time in which RE2/J compiles a long expression
+        // Do not translate a long expression to RE2, because RE2/J's compilation time has no limit.
         linear = current.isLong() ? null : LinearPattern.of(current.source());
       }
     }
@@ -118,7 +120,8 @@ public final class RegularExpression {
       String text,
       CancellationToken cancellation,
       Function<TextMatches, T> consumer) {
-    // a long list of alternatives is tried as a whole at each position
+    // A long expression is typically a list of alternatives, all of which are tried at each
+    // position. Its limit per character therefore grows with its length.
     long perCharacter = pattern.isLong() ? pattern.source().length() : MAX_STEPS_PER_CHARACTER;
     long limit = MAX_STEPS + perCharacter * text.length();
     return matchWithStepLimit(

@@ -104,7 +104,10 @@ public interface TextMatches {
 
   /** Matches that RE2/J finds in linear time. */
   record Linear(LinearPattern pattern, com.google.re2j.Matcher matcher) implements TextMatches {
-    /** Thrown if the requested detail of a match may differ from Java's. */
+    /**
+     * Thrown if the caller requests a position, group or replacement for which RE2/J's result may
+     * differ from Java's.
+     */
     static final class UnknownException extends RuntimeException {
       private static final long serialVersionUID = 1L;
 
@@ -152,7 +155,10 @@ public interface TextMatches {
       return matcher.group(group);
     }
 
-    /** Refuses replacements that refer to groups, because RE2/J has another syntax for them. */
+    /**
+     * Appends a replacement that is plain text. Throws {@link UnknownException} if it contains
+     * {@code $} or a backslash, because RE2/J's syntax for group references differs from Java's.
+     */
     @Override
     public void appendReplacement(StringBuilder result, String replacement) {
       require(

@@ -1,6 +1,6 @@
 /**
- * Java regular expressions whose matching takes bounded time, so that no expression of a user
- * blocks a thread for long. Read first: {@link io.nyala.semantics.regex.RegularExpression}.
+ * Java regular expressions whose matching takes bounded time, so that a user's expression cannot
+ * block a thread for long. Read first: {@link io.nyala.semantics.regex.RegularExpression}.
  */
 @NullMarked
 package io.nyala.semantics.regex;

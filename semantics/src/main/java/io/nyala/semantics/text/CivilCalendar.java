@@ -67,7 +67,10 @@ public final class CivilCalendar {
     };
   }
 
-  /** Adds months to a date. A day after the end of the resulting month becomes its last day. */
+  /**
+   * Adds months to a date. If the resulting month is too short for the day of the month, its last
+   * day is used.
+   */
   public static long plusMonths(long epochDay, long months) {
     long packed = pack(epochDay);
     long total = (packed >> 9) * 12 + ((packed >> 5) & 15) - 1 + months;

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and prints instants as Hive 4 does for TIMESTAMP WITH LOCAL TIME ZONE: {@code yyyy-MM-dd
- * HH:mm:ss.f zone}. Parsing is stricter than for TIMESTAMP: all parts must have all their digits,
- * and the text after the time must be a zone or an offset such as {@code +02:00}. Time and zone may
- * be missing. Not thread-safe; each call site has its own instance.
+ * HH:mm:ss.f zone}. Parsing is stricter than for TIMESTAMP: every field must have its full number
+ * of digits, and the text after the time must be a zone or an offset such as {@code +02:00}. Time
+ * and zone may be missing. Not thread-safe; each occurrence of a function in an expression has its
+ * own instance.
  */
 public final class InstantText {
   private static final DateTimeFormatter ZONE =
@@ -82,7 +83,10 @@ public final class InstantText {
     nulls.isNull = !read(cursor, ' ', local, result);
   }
 
-  /** Works as {@link #read}, but drops digits after the ninth decimal, as CAST does. */
+  /**
+   * Parses an instant as {@link #read} does, but first drops fractional digits beyond nanoseconds,
+   * as CAST does.
+   */
   public void convert(ByteRange text, ZoneId local, TimestampHolder result, NullFlag nulls) {
     cursor.open(text);
     cursor.resetAndTrimToNanos();

@@ -24,7 +24,7 @@ public final class TextCursor {
     begin = position;
   }
 
-  /** Returns to the first character. */
+  /** Moves the cursor back to the first character. */
   void reset() {
     position = begin;
   }
@@ -35,10 +35,10 @@ public final class TextCursor {
   }
 
   /**
-   * Returns to the first character and removes the digits after the ninth decimal of a second.
-   * Follows the rule of {@code PrimitiveObjectInspectorUtils.trimNanoTimestamp}: the removed part
-   * ends at the second space, or else at a plus sign after the first space, or else at the end of
-   * the text.
+   * Moves the cursor back to the first character, and removes the fractional digits of a timestamp
+   * beyond nanoseconds. Follows the rule of {@code
+   * PrimitiveObjectInspectorUtils.trimNanoTimestamp}: the removed part ends at the second space, or
+   * else at a plus sign after the first space, or else at the end of the text.
    *
    * @return whether anything was removed
    */

@@ -9,7 +9,8 @@ import io.nyala.semantics.value.TimestampHolder;
  * the date:
  *
  * <ul>
- *   <li>{@link #date} accepts anything but a digit, as {@code common.type.Date.valueOf} does.
+ *   <li>{@link #date} allows any character except a digit after the date, as {@code
+ *       common.type.Date.valueOf} does.
  *   <li>{@link #timestamp} requires a time of day, as {@code common.type.Timestamp.valueOf} does.
  *       Text tables and unix_timestamp are read in this way.
  *   <li>{@link #convert} accepts a time of day with or without a zone; the zone has no effect. If
@@ -17,7 +18,7 @@ import io.nyala.semantics.value.TimestampHolder;
  *       this rule of {@code PrimitiveObjectInspectorUtils.getTimestampFromString}.
  * </ul>
  *
- * <p>Not thread-safe; each call site has its own instance.
+ * <p>Not thread-safe; each occurrence of a function in an expression has its own instance.
  */
 public final class TimestampText {
   private static final int DATE_LENGTH = "yyyy-MM-dd".length();
@@ -63,7 +64,8 @@ public final class TimestampText {
   }
 
   /**
-   * Parses a text as {@link #convert} does. A time of day without a date is a time on 1970-01-01.
+   * Parses a text as {@link #convert} does. In addition, it accepts a time of day without a date,
+   * and uses the date 1970-01-01 for it.
    */
   public void clock(ByteRange text, TimestampHolder result, NullFlag nulls) {
     convert(text, result, nulls, true);
@@ -77,7 +79,9 @@ public final class TimestampText {
       }
       cursor.reset();
       if (instantParser.readLocal(cursor, 'T', result)) {
-        return; // Keeps the time of day, which Hive drops if the text has a T and a zone.
+        // The string has the form dateTtime with a zone. Hive drops the time of day of such a
+        // string; Nyala keeps it.
+        return;
       }
       boolean cut = cursor.resetAndTrimToNanos();
       if (cut && readSpaceSeparated(result, 9) || readIso(result)) {

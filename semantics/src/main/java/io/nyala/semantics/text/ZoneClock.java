@@ -11,8 +11,8 @@ import java.time.zone.ZoneRules;
 
 /**
  * Converts between instants and local times of a time zone. Local times are seconds since
- * 1970-01-01 00:00:00. Caches the period between two changes of the zone's offset, because most
- * values of a column lie in one such period. Not thread-safe.
+ * 1970-01-01 00:00:00. Caches the last UTC offset and the period in which it is valid, because most
+ * values of a column are in the same period. Not thread-safe.
  */
 public final class ZoneClock {
   /**
@@ -32,8 +32,8 @@ public final class ZoneClock {
   private long offsetValidTo = Long.MIN_VALUE;
 
   /**
-   * Instant from which local times are unambiguous: none of them also occurred before the last
-   * change of the offset.
+   * First instant of the cached period whose local time is unambiguous. If the period began with
+   * the clocks being set back, the local times before this instant occur twice.
    */
   private long unambiguousFrom;
 
@@ -66,7 +66,7 @@ public final class ZoneClock {
     result.append(name, 0, name.length);
   }
 
-  /** Returns whether instants and local times are the same numbers. */
+  /** Returns whether the zone's offset from UTC is always zero, so that no conversion is needed. */
   public boolean isUtc() {
     return rules.isFixedOffset() && rules.getOffset(Instant.EPOCH).getTotalSeconds() == 0;
   }
@@ -110,7 +110,7 @@ public final class ZoneClock {
   private void loadOffsetPeriod(long second) {
     Instant instant = Instant.ofEpochSecond(clampToCalendar(second));
     offsetSeconds = rules.getOffset(instant).getTotalSeconds();
-    // Add a nanosecond, so that a transition at exactly this instant is the previous one.
+    // Add a nanosecond, so that previousTransition also finds a transition at exactly this instant.
     ZoneOffsetTransition before = rules.previousTransition(instant.plusNanos(1));
     ZoneOffsetTransition after = rules.nextTransition(instant);
     offsetValidFrom = before == null ? Long.MIN_VALUE : before.toEpochSecond();

@@ -81,9 +81,9 @@ public final class TypeCoercion {
   }
 
   /**
-   * Returns the {@link #commonType} of the branches of CASE and similar forms. If another branch is
-   * a decimal, an integer constant is treated as a decimal with only as many digits as the constant
-   * has, so {@code coalesce(price, 0)} has the type of price.
+   * Returns the {@link #commonType} of the branches of CASE and similar forms. If a non-constant
+   * branch is a decimal, each integer constant is treated as a decimal with just enough digits. For
+   * example, {@code coalesce(price, 0)} has the type of price.
    *
    * @param constants value of each branch, null if it is not constant
    */
@@ -109,7 +109,7 @@ public final class TypeCoercion {
 
   /**
    * Returns the type of a column of UNION and similar operators. Works as {@link #commonType}, but
-   * instants combined with dates or timestamps become TIMESTAMP.
+   * TIMESTAMP WITH LOCAL TIME ZONE combined with DATE or TIMESTAMP gives TIMESTAMP.
    */
   public static Optional<DataType> unionType(List<? extends DataType> types) {
     boolean mixed =
@@ -142,8 +142,9 @@ public final class TypeCoercion {
   }
 
   /**
-   * Combines two nested types of the same shape child by child. The names of fields are those of
-   * the first type.
+   * Returns the common type of two nested types, by finding the common type of each pair of child
+   * types. Returns empty if the types differ in kind or in their number of children. A struct gets
+   * the field names of {@code a}.
    */
   private static Optional<DataType> nestedType(DataType a, DataType b) {
     List<DataType> left = a.children();

@@ -30,7 +30,9 @@ public final class ByteRange {
     return range;
   }
 
-  /** Returns whether the value stays the same during the life of the range. */
+  /**
+   * Returns whether the range was created by {@link #ofLiteral}, so that its value never changes.
+   */
   public boolean isLiteral() {
     return literal;
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growing buffer to which kernels write strings and binary values. It is reused; the caller
- * either resets it for each value or stores the offset of each row.
+ * A growing byte buffer to which SQL functions write their string and binary results. It is reused;
+ * the caller either resets it for each value or stores the offset of each row.
  */
 public final class BytesBuilder {
   /**
@@ -26,8 +26,8 @@ public final class BytesBuilder {
   private static final int INITIAL_CAPACITY = 64;
 
   /**
-   * Builders that share {@link #GROUP_LIMIT}, because their strings are needed to compute the same
-   * value. Not thread-safe.
+   * A set of builders whose total size is limited by {@link #GROUP_LIMIT}. They hold the
+   * intermediate strings of the same computation. Not thread-safe.
    */
   public static final class Group {
     /**
@@ -136,7 +136,10 @@ public final class BytesBuilder {
     return data;
   }
 
-  /** Adds bytes to the content that the caller has written after {@link #reserve}. */
+  /**
+   * Increases the size by {@code written} bytes. The caller must have written these bytes into the
+   * array that {@link #reserve} returned.
+   */
   public void advance(int written) {
     size += written;
   }

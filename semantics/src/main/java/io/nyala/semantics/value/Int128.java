@@ -3,9 +3,9 @@ package io.nyala.semantics.value;
 import java.math.BigInteger;
 
 /**
- * A mutable 128-bit two's complement integer. It holds the unscaled value of a wide decimal.
- * Operations return whether the result fits; after an overflow the value is arbitrary. Only the
- * conversions to and from BigInteger allocate.
+ * A mutable 128-bit two's complement integer. It holds the unscaled value of a decimal with up to
+ * 38 digits. Operations return whether the result fits; after an overflow the value is arbitrary.
+ * Only the conversions to and from BigInteger allocate.
  */
 public final class Int128 {
   private static final int MAX_POWER = 38;
@@ -49,7 +49,7 @@ public final class Int128 {
     low = value.longValue();
   }
 
-  /** Sets the value to 10 to the power of 0…38. */
+  /** Sets the value to 10 to the power of {@code exponent}, which must be between 0 and 38. */
   public void setPowerOfTen(int exponent) {
     high = POWER_HIGH[exponent];
     low = POWER_LOW[exponent];
@@ -155,7 +155,7 @@ public final class Int128 {
     if (high < 0 || h < 0 || high != 0 && h != 0) {
       return false;
     }
-    // One of the high halves is zero: (a·2^64 + b)·c
+    // At least one factor fits into 64 bits. Call that factor c and write the other as a·2^64 + b.
     long a = high != 0 ? high : h;
     long b = high != 0 ? low : l;
     long c = high != 0 ? l : low;
@@ -244,7 +244,8 @@ public final class Int128 {
       high = quotientHigh;
       low = quotientLow;
     } else {
-      // The quotient has fewer than 64 bits: shift and subtract.
+      // The divisor has more than 64 bits, so the quotient fits into 64 bits. Compute it by binary
+      // long division.
       int shift = Long.numberOfLeadingZeros(dh) - Long.numberOfLeadingZeros(high);
       long rh = high;
       long rl = low;

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Builds a flat vector whose positions can be filled in any order. A position is NULL only if it
  * was set to NULL. The builder either has a fixed size or grows with {@link #add}.
  *
- * <p>To write an ARRAY or MAP, call {@link #begin}, add its elements, or its keys and values, to
- * the children, and call {@link #end}. To write a STRUCT, set the same position of its children,
- * which are the fields.
+ * <p>To write an ARRAY or MAP, call {@link #begin}, add the elements (or the keys and values) to
+ * the {@link #child} builders, and call {@link #end}. A STRUCT has one child builder for each
+ * field. To write a STRUCT, set the same position in each child builder.
  *
  * <p>The values that are added to a growing builder may have at most {@link
  * BytesBuilder#GROUP_LIMIT} bytes.
@@ -52,7 +52,10 @@ public final class FlatVectorBuilder {
   private long[] lowHalves = {};
   private double[] doubles = {};
 
-  /** Nanoseconds, or the start positions of bytes and ranges. */
+  /**
+   * For TIMESTAMP, the nanoseconds of each value. For BYTES, ARRAY and MAP, the start offset of
+   * each value.
+   */
   private int[] nanosOrStarts = {};
 
   private int[] lengths = {};
@@ -200,7 +203,10 @@ public final class FlatVectorBuilder {
     doubles[position] = value;
   }
 
-  /** Sets a decimal. Also accepts decimals whose type has the physical kind LONG. */
+  /**
+   * Sets a decimal. If the vector stores its decimals as {@code long}, only the low 64 bits are
+   * stored.
+   */
   public void set(int position, Int128 value) {
     if (kind == PhysicalKind.LONG) {
       longs[position] = value.low;

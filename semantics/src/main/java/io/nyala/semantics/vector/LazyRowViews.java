@@ -13,16 +13,16 @@ public final class LazyRowViews {
   private LazyRowViews() {}
 
   /**
-   * Returns the first {@code count} of the positions {@code rows}, in that order. A lazy vector
-   * stays lazy.
+   * Returns a view of the rows {@code rows[0]} to {@code rows[count - 1]}, in that order. A lazy
+   * vector is not loaded.
    */
   public static Vector select(Vector vector, int[] rows, int count) {
     return select(vector, Arrays.copyOf(rows, count));
   }
 
   /**
-   * Returns the positions {@code rows}, in that order. The result may keep the array, so nobody may
-   * change it afterwards.
+   * Returns a view of the given rows, in the given order. The result may keep a reference to the
+   * array {@code rows}, so the caller must not change that array afterwards.
    */
   public static Vector select(Vector vector, int[] rows) {
     if (vector instanceof LazyVector lazy) {

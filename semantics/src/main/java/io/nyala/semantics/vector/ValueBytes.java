@@ -15,9 +15,9 @@ public final class ValueBytes {
   private ValueBytes() {}
 
   /**
-   * Returns the size of the values that the rows of a vector reference. The rest of a shared array
-   * and the entries of a dictionary are not counted, so the size is roughly proportional to the
-   * number of rows.
+   * Returns the size in bytes of the values in a vector's rows. Parts of a shared array that no row
+   * uses are not counted. A dictionary-encoded vector has size 0. The result is therefore roughly
+   * proportional to the number of rows.
    */
   public static long ownedBytes(Vector vector) {
     if (vector instanceof FlatVector values) {

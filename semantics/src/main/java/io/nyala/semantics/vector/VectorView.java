@@ -18,8 +18,9 @@ import io.nyala.spi.vector.VectorBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives uniform access to a vector of any encoding: a flat vector that holds the values, and for
- * each position an index into it.
+ * Gives uniform access to a vector of any encoding (flat, dictionary, constant or lazy). The view
+ * consists of a flat vector that holds the values, and a mapping from each row position to an index
+ * in that flat vector.
  */
 public final class VectorView {
   private static final int[] ZEROS = new int[VectorBatch.DEFAULT_SIZE];
@@ -54,8 +55,8 @@ public final class VectorView {
   }
 
   /**
-   * Returns the indexes of the first {@code size} positions; null if each index equals its
-   * position.
+   * Returns an array that maps each of the first {@code size} positions to its index in {@link
+   * #flat()}. Returns null if each index equals its position.
    */
   public int @Nullable [] ids(int size) {
     if (!constant) {
@@ -104,8 +105,9 @@ public final class VectorView {
   }
 
   /**
-   * Returns a view of a child column: elements, keys and values, or fields. Address a field by
-   * {@link #index}, and elements, keys and values by the positions of the ranges.
+   * Returns a view of a child column: the elements of an ARRAY, the keys or values of a MAP, or a
+   * field of a STRUCT. A struct's field is at position {@link #index} of the child. The elements or
+   * entries of an ARRAY or MAP are at the {@link #length} positions that begin at {@link #start}.
    */
   public VectorView child(int child) {
     @Nullable VectorView[] views = children;

@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Exempts some tables from access control: tables that belong to the statement's user and that
- * policies cannot refer to, such as temporary tables. All other requests go to the decorated access
- * control.
+ * Exempts some tables, such as temporary tables, from access control. These tables belong to the
+ * statement's user, and no policy can refer to them. All other requests are passed to {@code
+ * policies}.
  *
- * @param exempt accepts the names of exempt tables; no database of the catalog can have these names
+ * @param exempt returns true for the names of exempt tables; no table in the catalog can have such
+ *     a name
  */
 public record ExemptTablesAccess(AccessControl policies, Predicate<TableName> exempt)
     implements AccessControl {

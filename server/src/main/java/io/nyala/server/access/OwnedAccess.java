@@ -22,14 +22,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Adds the rights that policies grant to the owners of databases and tables. Looks up an owner only
- * if the policies contain such grants and the user is not allowed otherwise. A user who is not the
- * owner gets the same answer as for an object that does not exist.
+ * Adds the rights that policies grant to the owners of databases and tables. The owner is looked up
+ * only if the policies contain such grants and would otherwise deny the request. A user who is not
+ * the owner gets the same answer as for an object that does not exist.
  */
 public record OwnedAccess(AccessControl policies, Owners owners) implements AccessControl {
   /**
-   * Returns the request marked as coming from the owner, if the user owns the object and the
-   * policies do not allow the request otherwise.
+   * Marks a request as made by the object's owner, if the user is the owner and the policies would
+   * otherwise deny the request. In all other cases, returns the request unchanged.
    */
   private AccessRequest withOwnership(AccessContext context, AccessRequest request) {
     return policies.grantsToOwners()

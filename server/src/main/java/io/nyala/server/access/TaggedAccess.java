@@ -85,8 +85,8 @@ public record TaggedAccess(
   }
 
   /**
-   * Returns whether a tag policy hides an object. Tags hide columns only, so that listing tables
-   * need not load each of them.
+   * Returns whether a tag policy hides an object. Tags can hide only columns. If they could hide
+   * tables, a table listing would have to load every table to read its tags.
    */
   private boolean isHidden(AccessContext context, SecurableObject object) {
     return object instanceof ColumnObject

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Functions that run in Hive's own classes instead of being built into Nyala: the DataSketches
- * functions, whose binary format other engines must be able to read, and the geometry functions.
- * They run like user-defined functions, and every user may call them.
+ * The DataSketches and geometry functions, for which Nyala runs Hive's own classes. Hive's classes
+ * are used for sketches because other engines must be able to read their binary format. These
+ * functions run like user-defined functions, and every user may call them.
  */
 public final class LibraryFunctions {
   private static final Map<String, String> CLASS_NAMES_BY_FUNCTION = readClassNames();

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Finds user-defined functions for one statement and looks up each function once. Not thread-safe.
+ * Finds user-defined functions for one statement, and caches each lookup for that statement. Not
+ * thread-safe.
  */
 public final class StatementFunctions implements UserFunctionCatalog {
   private final UserFunctions functions;

@@ -8,13 +8,18 @@ import io.nyala.storage.metastore.FunctionStore;
 import io.nyala.storage.metastore.StoredFunction;
 
 /**
- * The services that find and run user-defined functions on the coordinator: the store that keeps
- * their definitions, the digests of their jars, and the worker processes, from which the
- * coordinator gets the types and descriptions of functions. Thread-safe.
+ * The services that the coordinator needs for user-defined functions. Thread-safe.
+ *
+ * @param store keeps the definitions of permanent functions
+ * @param jars computes the digests of jar files
+ * @param workers the processes that load function classes and report their types and documentation
  */
 public record UserFunctions(FunctionStore store, FileDigests jars, UserFunctionWorkers workers) {
 
-  /** Returns the function, pinned to the current digests of its jars. Blocks on HDFS. */
+  /**
+   * Returns the function together with the current digest of each of its jars, so that a statement
+   * uses one fixed version of the jars. Blocks on HDFS.
+   */
   public UserFunction pinToCurrentJars(StoredFunction function) {
     String name =
         function.database().isEmpty()

@@ -98,7 +98,10 @@ public final class HttpPort {
     return connector;
   }
 
-  /** Uses the current certificate for each new connection. */
+  /**
+   * A TLS configuration for Jetty that gets the current SSLContext for each new connection, so that
+   * a renewed certificate takes effect without a restart.
+   */
   private static final class RenewingSslContextFactory extends SslContextFactory.Server {
     private final ServerTls tls;
 

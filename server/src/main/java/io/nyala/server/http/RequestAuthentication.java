@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates HTTP requests. Accepts the {@code Authorization} header, a delegation token, or,
- * without these two, the cookie from an earlier login.
+ * Authenticates HTTP requests. Accepts the {@code Authorization} header or a delegation token. If
+ * the request has neither, accepts the cookie from an earlier login.
  *
- * <p>Browsers attach cookies to requests of any site. To prevent cross-site request forgery, a
- * cookie is accepted only for requests that change nothing, or together with a header that pages of
- * other sites cannot add without permission. Thread-safe.
+ * <p>A browser also sends cookies with requests that a page of another site triggers. To prevent
+ * such cross-site request forgery, a cookie is accepted only on GET requests and on requests that
+ * have Thrift's media type or an anti-CSRF header. A page of another site cannot set these without
+ * the server's permission. Thread-safe.
  */
 public final class RequestAuthentication {
   /** The header in which Hive's clients send a delegation token. */
@@ -38,9 +39,10 @@ public final class RequestAuthentication {
   private static final int MAX_CREDENTIALS_LENGTH = 64 * 1024;
 
   /**
-   * Media type of Thrift messages. The Fetch standard lets any page send text/plain and the types
-   * of forms. Before a web page sends another media type, the browser asks the server for
-   * permission, which this server never gives.
+   * Media type of Thrift messages. A request with this type cannot be a forged cross-site request.
+   * By the Fetch standard, a web page may freely send only text/plain and the media types of HTML
+   * forms. For other types, the browser first asks the server for permission (a CORS preflight),
+   * which this server never gives.
    */
   private static final String THRIFT_MEDIA_TYPE = "application/x-thrift";
 
@@ -104,7 +106,7 @@ public final class RequestAuthentication {
     response.getHeaders().add(HttpHeader.WWW_AUTHENTICATE, value);
   }
 
-  /** Returns the sentence for error responses that lists the ways to log in. */
+  /** Returns a sentence that lists the ways to log in, for use in error responses. */
   public String loginAdvice() {
     return schemes.stream().map(HttpScheme::advice).collect(joining("; or ", "Log in ", "."));
   }

@@ -25,7 +25,10 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates each request and answers the read-only paths. Runs on Jetty's threads. */
+/**
+ * Serves the coordinator's read-only HTTP API: the status and the list of queries. Authenticates
+ * each request. Runs on Jetty's threads.
+ */
 final class StatusHandler extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(StatusHandler.class);
   private static final String QUERIES_PATH = "/api/v1/queries";

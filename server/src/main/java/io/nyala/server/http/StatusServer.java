@@ -32,22 +32,28 @@ import org.slf4j.LoggerFactory;
  */
 public final class StatusServer implements AutoCloseable {
   /**
-   * JSON member of the status: directories of databases that other users can read directly in HDFS.
-   * Only administrators see it, because it reveals which databases exist and where they can be read
-   * without a policy check.
+   * Name of a member of the status JSON. It lists the database directories that users can read
+   * directly in HDFS, bypassing the policies. Only administrators see it, because it reveals which
+   * databases exist and where their files are exposed.
    */
   public static final String READABLE_DIRECTORIES = "readableWithoutPolicies";
 
-  /** JSON member of the status and of profiles: the user as whom HDFS is read and written. */
+  /**
+   * Name of a member of the status JSON and of query profiles. It holds the user name under which
+   * HDFS is accessed.
+   */
   public static final String HDFS_USER = "hdfsUser";
 
-  /** JSON member of the status: whether tables are read as the user who runs the query. */
+  /**
+   * Name of a member of the status JSON. It is true if Nyala impersonates each query's user when it
+   * reads tables from HDFS.
+   */
   public static final String HDFS_SEES_USERS = "hdfsSeesUsers";
 
   private static final Logger LOG = LoggerFactory.getLogger(StatusServer.class);
   private static final int MAX_CONNECTIONS = 1_000;
 
-  /** Time for which a client that polls the status needs no second SPNEGO handshake. */
+  /** Lifetime of the login cookie. During this time, a client needs no further SPNEGO handshake. */
   private static final Duration COOKIE_AGE = Duration.ofMinutes(10);
 
   private final Server server;
@@ -66,7 +72,7 @@ public final class StatusServer implements AutoCloseable {
    * @param configuration holds the {@link HttpKeys}
    * @param acceptor accepts tickets for the principal HTTP/host
    * @param mapping maps principals to users
-   * @param status computes the answer of the status path
+   * @param status supplies the response for {@code /api/v1/status}
    * @param logins records refused logins
    * @throws NyalaException INVALID_CONFIGURATION if other hosts could connect without TLS
    * @throws IOException if the port cannot be bound

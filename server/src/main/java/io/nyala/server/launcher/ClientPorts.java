@@ -46,9 +46,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ports on which clients speak HiveServer2's protocol: SASL with Kerberos, SASL with passwords,
- * and HTTP. All are opened and closed together. Passwords have a port of their own, so that nobody
- * can trick a client of the Kerberos port into sending a password.
+ * The ports that serve HiveServer2's Thrift protocol to clients: SASL with Kerberos, SASL with
+ * passwords, and HTTP. All are opened and closed together. Passwords have a port of their own, so
+ * that nobody can trick a client of the Kerberos port into sending a password.
  */
 final class ClientPorts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientPorts.class);

@@ -103,12 +103,15 @@ public final class Coordinator implements AutoCloseable {
   private final Deque<AutoCloseable> openComponents = new ArrayDeque<>();
   private final Map<String, String> endpoints = new LinkedHashMap<>();
 
-  /** The user as whom HDFS is read and written. */
+  /** The user name under which this service accesses HDFS. */
   private volatile String hdfsUser = "";
 
   private volatile boolean hdfsSeesUsers;
 
-  /** Directories of tables that other users can read directly in HDFS. */
+  /**
+   * The table directories that users other than the service can read directly in HDFS, bypassing
+   * the policies.
+   */
   private volatile List<String> readableDirectories = List.of();
 
   private Coordinator(SiteConfiguration configuration) {
@@ -261,8 +264,8 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /**
-   * Publishes the ports for service discovery. This is the last step of the start, because clients
-   * connect immediately.
+   * Publishes the ports in ZooKeeper for service discovery. This must be the last step of startup,
+   * because clients connect as soon as the ports are published.
    */
   private void publishPorts(
       ZooKeeperConnection zooKeeper, ServicePrincipal principal, Duration startupTimeout) {
@@ -302,10 +305,10 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /**
-   * Completes or undoes writes that coordinators left unfinished when they died, now and
-   * periodically. Must run only after the Thrift port was bound, which proves that no other
-   * coordinator with the same name (host and port) is running. Recovery would interfere with the
-   * writes of such a coordinator.
+   * Starts a periodic task that completes or rolls back the unfinished writes of crashed
+   * coordinators. Call this only after the Thrift port has been bound. A coordinator's name is its
+   * host and port, so binding the port proves that no other running coordinator has this name.
+   * Otherwise recovery could interfere with that coordinator's active writes.
    */
   private void recoverWrites(CoordinatorStorage storage) {
     runPeriodically(

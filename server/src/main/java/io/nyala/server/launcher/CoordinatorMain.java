@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordinator's process: {@code --conf <directory>}. Exits with 2 for an invalid configuration,
- * and with 1 if a service that it needs is not available.
+ * The main class of the coordinator process. Its only option is {@code --conf <directory>}. Exits
+ * with status 2 if the configuration is invalid, and with status 1 if a required service is not
+ * available.
  */
 public final class CoordinatorMain {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorMain.class);

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 
 /**
  * Determines the coordinator's name, which is unique in the cluster and stays the same after a
- * restart. By this name, a restarted coordinator finds the locks and files that it left, and
- * removes them.
+ * restart. A restarted coordinator uses the name to find and remove the locks and files of its
+ * previous run.
  */
 final class CoordinatorName {
   private static final Path KERNEL_HOST_NAME_FILE = Path.of("/proc/sys/kernel/hostname");
@@ -32,9 +32,10 @@ final class CoordinatorName {
   }
 
   /**
-   * Returns the address to which the ports are bound. For loopback and wildcard addresses, which
-   * all machines have, returns the name of the machine, because several machines may share a
-   * metastore.
+   * Returns a host name or address that identifies this machine. This is normally {@code bindHost}.
+   * Loopback and wildcard addresses are the same on every machine, so the machine's host name is
+   * returned for them. The distinction matters because coordinators on several machines may share
+   * one metastore.
    */
   private static String uniqueHost(String bindHost) throws IOException {
     InetAddress address = InetAddress.getByName(bindHost);

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The services through which the coordinator reaches its executors: cluster membership, internal
- * connections and the engine. All are opened and closed together.
+ * The services through which the coordinator reaches its executors: cluster membership in
+ * ZooKeeper, the RPC clients for the executors, and the runner of distributed queries. All are
+ * opened and closed together.
  */
 final class ExecutionServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutionServices.class);

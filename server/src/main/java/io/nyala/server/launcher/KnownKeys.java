@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** All configuration keys of all processes, for the reference and to detect misspelled keys. */
+/**
+ * All configuration keys of all processes. The list is used to generate the configuration reference
+ * and to detect misspelled keys.
+ */
 final class KnownKeys {
   static final String COORDINATOR = "coordinator";
   static final String EXECUTOR = "executor";

@@ -22,7 +22,8 @@ public final class MarkdownList {
     String rest = text.replace('\n', ' ');
     while (start.length() + rest.length() > MAX_LINE_LENGTH) {
       int end = rest.lastIndexOf(' ', MAX_LINE_LENGTH - start.length());
-      // Markdown would read these signs at the start of a line as a list, quotation or heading.
+      // Do not break the line before a word that Markdown would read as the start of a list item,
+      // quotation or heading.
       while (end > 0 && rest.substring(end + 1).matches("([-+*#] |>|\\d+[.)] ).*")) {
         end = rest.lastIndexOf(' ', end - 1);
       }

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that Hive's drivers read in ZooKeeper with {@code serviceDiscoveryMode=zooKeeper}.
- * There is one node for each server, with the settings of its port, in the format of HiveServer2
- * (ZooKeeperHiveHelper of Hive 4.0.1). A node can describe only one port, so the binary port and
- * the HTTP port have separate namespaces. All coordinators must publish the same settings, except
- * for the host.
+ * Builds the ZooKeeper nodes through which Hive's drivers find a server when they use {@code
+ * serviceDiscoveryMode=zooKeeper}. Each node holds the connection settings of one server, in
+ * HiveServer2's format (ZooKeeperHiveHelper of Hive 4.0.1). A node can describe only one port, so
+ * the binary port and the HTTP port have separate namespaces. All coordinators must publish the
+ * same settings, except for the host.
  */
 record ServerDiscovery(SiteConfiguration configuration, ServicePrincipal principal) {
   /** The version of Hive that {@code hiveserver2 --deregister} looks for. */
@@ -32,7 +32,7 @@ record ServerDiscovery(SiteConfiguration configuration, ServicePrincipal princip
   record Entry(String namespace, String name, String text) {}
 
   /**
-   * Returns the nodes for the open ports that have a namespace.
+   * Returns one node for each open port for which a discovery namespace is configured.
    *
    * @param ports port numbers by listener name, such as "thrift" and "thrift-http"
    */

@@ -11,8 +11,9 @@ import java.util.OptionalLong;
 
 /**
  * Stores the valid delegation tokens in ZooKeeper: a digest and an expiry time for each, but no
- * secrets. The tokens of one owner are the children of one node. They can thus be counted without
- * being listed, and no list grows beyond what ZooKeeper can return.
+ * secrets. The tokens of one owner are the children of one node. An owner's tokens can therefore be
+ * counted without listing them, and no node has so many children that their list exceeds
+ * ZooKeeper's response size limit.
  */
 final class TokenRegister implements DelegationTokens.Register {
   private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);

@@ -56,16 +56,16 @@ final class WarehouseCheck {
   private static final int MAX_DATABASES = 1_000;
 
   /**
-   * Largest number of tables that are checked outside of the databases' directories; each costs two
-   * calls to the NameNode.
+   * Maximum number of tables to check among those that are stored outside of all database
+   * directories. Each costs two calls to the NameNode.
    */
   private static final int MAX_TABLES = 10_000;
 
   private WarehouseCheck() {}
 
   /**
-   * Starts the check. If its result can prevent the start of the coordinator, the check runs on the
-   * calling thread; otherwise it runs in the background.
+   * Starts the check. If {@link #MODE} is refuse, the check runs on the calling thread, so that it
+   * can stop the coordinator's startup. If the mode is warn, it runs in the background.
    *
    * @param user short name of the service's user
    * @param onResult receives the exposed directories, each with the users or groups that can read
@@ -150,8 +150,9 @@ final class WarehouseCheck {
   }
 
   /**
-   * Returns the exposed directories of a table. If its file system does not answer, reports that
-   * instead of failing, so that the other tables are still checked.
+   * Returns the directories of a table that other users can read. If the check fails, returns an
+   * entry that says "cannot be checked" instead of throwing, so that the other tables are still
+   * checked.
    */
   private static List<String> exposedDirectoriesOfTable(DirectoryExposure access, String location) {
     try {

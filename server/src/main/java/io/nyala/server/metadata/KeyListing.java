@@ -58,8 +58,8 @@ final class KeyListing {
   }
 
   /**
-   * Adds the foreign keys from {@code child} to {@code parent}. One of the two may be empty, which
-   * stands for all tables.
+   * Adds the foreign keys from {@code child} to {@code parent}. Either argument may be empty, which
+   * matches any table. If both are empty, nothing is added.
    */
   void addForeignKeys(Optional<TableName> parent, Optional<TableName> child, RowBatch rows) {
     List<TableName> children =
@@ -73,7 +73,8 @@ final class KeyListing {
           continue;
         }
         TableName parentName = key.parent().orElseThrow();
-        // only keys of the user's temporary tables can refer to a temporary table
+        // Resolve the parent among the session's temporary tables only if the child is temporary
+        // too, because a permanent table cannot refer to a temporary one.
         TableName parentCatalogName =
             catalogName.equals(table) ? parentName : session.temporaryTables().resolve(parentName);
         if (parent.map(parentName::equals).orElse(true)
@@ -86,9 +87,9 @@ final class KeyListing {
   }
 
   /**
-   * Returns the tables whose foreign keys refer to a table, except those that are hidden behind a
-   * temporary table of the same name. Such a name would resolve to the temporary table, which needs
-   * no access check, and the result would reveal the keys of the hidden table.
+   * Returns the tables that have a foreign key to {@code parent}. Leaves out a table if the session
+   * has a temporary table of the same name. The name would resolve to the temporary table, which
+   * needs no access check, so the result could reveal the keys of the permanent table.
    */
   private List<TableName> tablesReferencing(TableName parent) {
     return catalog.tablesReferencing(parent).stream()

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  *       run of characters, {@code _} and {@code .} for one character, {@code |} separates
  *       alternatives.
  *   <li>Columns and functions: a Java regular expression, in which {@code %} and {@code _} keep
- *       JDBC's meaning. A name that matches the pattern when it is read as a plain JDBC pattern is
- *       accepted too, because tools pass names such as {@code a+b} without escapes.
+ *       JDBC's meaning. The pattern is also tried as a plain JDBC pattern, because tools pass names
+ *       such as {@code a+b} without escapes.
  * </ul>
  *
- * <p>A backslash makes {@code %} and {@code _} plain characters. The matcher never backtracks,
- * because every user who can log in can send any pattern.
+ * <p>A backslash makes {@code %} and {@code _} plain characters. The matcher never backtracks, so
+ * that a malicious pattern cannot occupy a thread for long.
  */
 public final class MetadataPattern implements Predicate<String> {
   private static final int MAX_ALTERNATIVES = 1_000;

@@ -52,9 +52,9 @@ public final class MetadataService {
   }
 
   /**
-   * Checks that a session may begin in a database, which its user must be able to see. Every user
-   * may begin in {@code default}, because drivers use it if the URL has no database; the policies
-   * still decide which of its tables are visible.
+   * Checks that a new session may use a database as its initial database. The user must be able to
+   * see the database. Every user may use {@code default}, because drivers select it if the URL
+   * names no database; the policies still decide which of its tables are visible.
    *
    * @throws NyalaException DDL_FAILED if the database does not exist or the user may not see it
    */

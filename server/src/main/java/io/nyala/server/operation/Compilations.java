@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Compiles asynchronous statements on threads of their own, so that a client can get the handle of
- * a statement that takes long to compile. Hive's drivers cannot cancel a statement before they have
- * its handle. HiveServer2 answers early in the same way if {@code
+ * Compiles asynchronous statements on background threads, so that the client can get the operation
+ * handle before a slow compilation ends. This matters because Hive's drivers need the handle to
+ * cancel a statement. HiveServer2 also returns the handle early if {@code
  * hive.server2.async.exec.async.compile} is set. Thread-safe.
  */
 final class Compilations implements AutoCloseable {
@@ -29,7 +29,10 @@ final class Compilations implements AutoCloseable {
   private final Duration handleDelay;
   private final ThreadPoolExecutor threads;
 
-  /** The compilation of each session whose handle was returned before the compilation ended. */
+  /**
+   * For each session, the compilation that was still running when its operation handle was returned
+   * to the client.
+   */
   private final Map<Session, CompletableFuture<?>> unfinished = new ConcurrentHashMap<>();
 
   Compilations(OperationLimits limits) {
@@ -45,9 +48,9 @@ final class Compilations implements AutoCloseable {
   }
 
   /**
-   * Waits until the session's previous statement is compiled. So a later SET or USE cannot change
-   * the meaning of a statement, and a session cannot occupy many threads. KILL QUERY does not wait.
-   * An interrupt ends the wait.
+   * Waits until the session's previous statement is compiled. This keeps a later SET or USE from
+   * changing the meaning of that statement, and keeps one session from occupying many threads. KILL
+   * QUERY does not wait. An interrupt ends the wait.
    */
   void awaitPrevious(Operation operation) {
     CompletableFuture<?> previous = unfinished.get(operation.session());
@@ -66,9 +69,10 @@ final class Compilations implements AutoCloseable {
   }
 
   /**
-   * Waits until the client can get the handle of a statement. A handle says whether the statement
-   * has a result set, and PyHive relies on that. So the handle is returned before the end of the
-   * compilation only if the keywords of the statement give the answer.
+   * Waits until the operation handle can be returned to the client. The handle contains a flag for
+   * whether the statement has a result set, and PyHive relies on that flag. The handle is therefore
+   * returned before the compilation ends only if the flag can be derived from the statement's
+   * keywords.
    */
   void awaitHandle(Operation operation, StatementRequest request) {
     CompletableFuture<?> compilation = operation.compilation();
@@ -94,7 +98,8 @@ final class Compilations implements AutoCloseable {
               .map(name -> session.definitions().requirePrepared(name).withNulls())
               .orElse(text));
     } catch (NyalaException e) {
-      return Optional.empty(); // the compilation reports the error
+      // Ignore the error here; the compilation will run into it and report it.
+      return Optional.empty();
     }
   }
 

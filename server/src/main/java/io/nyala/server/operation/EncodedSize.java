@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Estimates how many bytes rows take in a reply. Dictionary and constant vectors count in full for
- * each row, because replies carry them expanded.
+ * Estimates how many bytes rows take in a reply. A value of a dictionary or constant vector is
+ * counted once for each row, because the reply repeats it for each row.
  */
 final class EncodedSize {
   private static final int MAX_FIXED_TYPE_TEXT_BYTES = 44;

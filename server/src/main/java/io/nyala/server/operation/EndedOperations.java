@@ -11,20 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the operations that have ended but that their clients have not closed, by session, and
- * bounds their memory. Without a bound, a client that never closes anything would fill the heap
- * with statement texts, logs and unread rows.
+ * Limits the memory of operations that have ended but are still open. They are tracked by session,
+ * and their size is measured in characters. Without a bound, a client that never closes anything
+ * would fill the heap with statement texts, logs and unread rows.
  *
  * <ul>
- *   <li>Beyond the limit of one session, the session's oldest operations are closed.
- *   <li>Beyond the limit of all sessions together, logs are dropped first, so that well-behaved
- *       clients can still read their results.
+ *   <li>If one session exceeds its limit, its oldest operations are closed.
+ *   <li>If all sessions together exceed the total limit, operation logs are dropped before any
+ *       operation is closed, so that well-behaved clients can still read their results.
  * </ul>
  *
  * Thread-safe.
  */
 final class EndedOperations {
-  /** Characters that the operations of one session may hold. */
+  /** Maximum total size, in characters, of the ended operations of one session. */
   private static final long MAX_SESSION_CHARACTERS = 16L << 20;
 
   private final int maxPerSession;
@@ -84,7 +84,9 @@ final class EndedOperations {
       }
       Optional<Operation> closed = evictionCandidate(largest, operation);
       if (closed.isEmpty()) {
-        break; // only the newest operation is left, and its client has not seen the answer yet
+        // Only the newest operation is left. Keep it, because its client has not seen the result
+        // yet.
+        break;
       }
       remove(closed.get());
       toClose.add(closed.get());
@@ -115,8 +117,8 @@ final class EndedOperations {
   }
 
   /**
-   * Returns the oldest operation whose rows were all fetched, else the oldest one; never the
-   * newest.
+   * Chooses an operation to close. Prefers the oldest operation whose rows have all been fetched,
+   * and otherwise takes the oldest. Never chooses {@code newest}.
    */
   private static Optional<Operation> evictionCandidate(
       SessionOperations sessionOperations, Operation newest) {

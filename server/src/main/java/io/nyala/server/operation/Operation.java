@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * protocol layer reads its state, rows and log. Thread-safe.
  */
 public final class Operation {
-  /** Estimated memory of a result column and of a task in the profile, in characters. */
+  /**
+   * Estimated memory use of one result column and of one task in the query profile. The unit is
+   * characters, as in {@link #heldCharacters}.
+   */
   private static final int CHARACTERS_PER_COLUMN = 100;
 
   private static final int CHARACTERS_PER_TASK = 1_000;
@@ -128,14 +131,16 @@ public final class Operation {
     return progress;
   }
 
-  /** Returns what the statement cost on the executors; empty if it ran on none. */
+  /**
+   * Returns the statement's execution profile, which holds its resource usage on the executors.
+   * Returns empty if the statement ran on no executor, or if the profile was dropped.
+   */
   public Optional<QueryProfile> profile() {
     return Optional.ofNullable(profile);
   }
 
   /**
-   * Returns the number of rows that the statement changed, or -1 if the number has no meaning for
-   * it.
+   * Returns the number of rows that the statement changed; -1 if the statement has no such count.
    */
   public long modifiedRows() {
     return modifiedRows;
@@ -151,8 +156,8 @@ public final class Operation {
   }
 
   /**
-   * Returns whether the operation has a result set. For a statement that is not compiled, the
-   * answer follows from its keywords.
+   * Returns whether the operation has a result set. While the statement is still being compiled,
+   * the answer is derived from its keywords.
    */
   public boolean hasResultSet() {
     return spool != null || resultSetExpected;
@@ -182,7 +187,7 @@ public final class Operation {
    *
    * @param fromStart whether to begin again with the first row
    * @throws NyalaException the failure of the operation; INVALID_HANDLE if it has no result;
-   *     NOT_SUPPORTED if the first rows are wanted again but were released
+   *     NOT_SUPPORTED if {@code fromStart} is true but the first rows have already been released
    */
   public ResultPage fetch(boolean fromStart, long maxRows, long maxBytes) {
     return fetch(fromStart, maxRows, maxBytes, 0);
@@ -276,12 +281,16 @@ public final class Operation {
     return cancellation;
   }
 
-  /** Completes when a statement has been started, or with the error that has prevented that. */
+  /**
+   * Returns a future that completes when the statement has been compiled and submitted for
+   * execution. Its value is empty on success, and holds the error if the statement could not be
+   * started.
+   */
   CompletableFuture<Optional<NyalaException>> compilation() {
     return compilation;
   }
 
-  /** Stores what the client is told about the result set before the statement is compiled. */
+  /** Sets what {@link #hasResultSet} returns while the statement is still being compiled. */
   void expectResultSet(boolean expected) {
     resultSetExpected = expected;
   }
@@ -300,7 +309,9 @@ public final class Operation {
     return Optional.ofNullable(spool);
   }
 
-  /** Shortens a long statement text to the beginning that stays useful after compilation. */
+  /**
+   * Truncates a long statement text to save memory. The full text is not needed after compilation.
+   */
   void shortenStatement() {
     statement = QueryJournal.shorten(statement);
   }
@@ -343,7 +354,9 @@ public final class Operation {
       List<Runnable> actions;
       synchronized (endActions) {
         if (endActions.isEmpty()) {
-          ended = true; // set last, so that an action registered later runs after all others
+          // Set the flag only after all actions have run. Until then onEnd queues new actions,
+          // which keeps the actions in order.
+          ended = true;
           return;
         }
         actions = List.copyOf(endActions);

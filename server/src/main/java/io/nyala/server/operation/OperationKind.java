@@ -1,6 +1,9 @@
 package io.nyala.server.operation;
 
-/** The kind of request that created an operation. The protocol repeats it in operation handles. */
+/**
+ * The kind of request that created an operation. Operation handles in the Thrift protocol contain
+ * it.
+ */
 public enum OperationKind {
   STATEMENT,
   TYPE_INFO,

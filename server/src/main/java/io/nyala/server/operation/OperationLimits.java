@@ -6,14 +6,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Limits for operations.
+ * Limits for operations (statements and metadata calls).
  *
- * @param spoolBytes bytes of one result that may wait in memory for the client
- * @param pageBytes bytes of rows in one reply; drivers fail above 100 MB
- * @param running statements that run at the same time
- * @param waiting statements that may wait for a running one to end
- * @param ended operations of one session that have ended and are not closed
- * @param handleDelay how long an asynchronous request waits for the compilation of its statement
+ * @param spoolBytes maximum bytes of one result that are buffered in memory until the client
+ *     fetches them
+ * @param pageBytes approximate maximum bytes of rows in one reply; drivers fail on replies above
+ *     100 MB
+ * @param running maximum number of statements that run at the same time
+ * @param waiting maximum number of statements that are queued until a running statement ends
+ * @param ended maximum number of ended operations that one session may leave open
+ * @param handleDelay how long an asynchronous request waits for its statement to compile before the
+ *     operation handle is returned anyway
  */
 public record OperationLimits(
     long spoolBytes, long pageBytes, int running, int waiting, int ended, Duration handleDelay) {
@@ -78,7 +81,10 @@ public record OperationLimits(
   public static final List<ConfigKey<?>> KEYS =
       List.of(SPOOL_BYTES, PAGE_BYTES, RUNNING, WAITING, ENDED, HANDLE_DELAY);
 
-  /** Uses the default limit for ended operations, and returns handles after the compilation. */
+  /**
+   * Creates limits with the default for {@code ended}. The handle delay is so long that an
+   * operation handle is returned only after its statement is compiled.
+   */
   public OperationLimits(long spoolBytes, long pageBytes, int running, int waiting) {
     this(spoolBytes, pageBytes, running, waiting, DEFAULT_ENDED, Duration.ofDays(1));
   }

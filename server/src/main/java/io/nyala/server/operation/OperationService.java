@@ -50,12 +50,16 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /**
-   * Limits the characters that all ended operations may hold: one for every so many bytes of the
-   * maximum heap.
+   * The maximum heap size is divided by this number to get the limit for {@link EndedOperations}:
+   * the total characters that ended but unclosed operations may hold.
    */
   private static final int HEAP_BYTES_PER_CHARACTER = 16;
 
-  /** How long a cancelling client waits for a catalog change that can no longer be stopped. */
+  /**
+   * How long the server waits after a cancel request if the statement is making a catalog change
+   * that cannot be stopped. After this time the client gets an error, although the change may still
+   * complete.
+   */
   private static final long CANCEL_ANSWER_MILLIS = 800;
 
   private final StatementExecutor executor;
@@ -72,7 +76,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private final ScheduledExecutorService timer;
 
   /**
-   * @param results memory and disk for the rows that wait for their clients
+   * @param results memory and disk for result rows that clients have not fetched yet
    */
   public OperationService(
       StatementExecutor executor, OperationLimits limits, ResultMemory results, Clock clock) {
@@ -96,7 +100,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /**
-   * Runs a statement without settings of its own, see {@link #execute(Session, StatementRequest)}.
+   * Runs a statement that has no per-statement settings, see {@link #execute(Session,
+   * StatementRequest)}.
    */
   public Operation execute(Session session, String statement, boolean async, Duration timeout) {
     return execute(session, StatementRequest.of(statement, async, timeout));
@@ -150,7 +155,11 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     return operation;
   }
 
-  /** Returns the operation when its client can get it; closes it if it was refused by then. */
+  /**
+   * Waits until the operation's handle can be returned to the client, and returns the operation. If
+   * the statement has failed to compile or start by then, closes the operation and throws the
+   * error.
+   */
   private Operation awaitHandle(Operation operation, StatementRequest request) {
     compilations.awaitHandle(operation, request);
     Optional<NyalaException> refusal = operation.compilation().getNow(Optional.empty());
@@ -188,7 +197,10 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     }
   }
 
-  /** Ends a statement that has not begun to run. */
+  /**
+   * Fails a statement that has not started to run, for example because it did not compile or the
+   * queue is full.
+   */
   private void refuse(Operation operation, NyalaException failure) {
     try {
       operation.log().error(String.valueOf(failure.getMessage()));
@@ -351,7 +363,10 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     return operation.spool().isPresent() ? operation.spool().get() : ResultConsumer.DISCARDING;
   }
 
-  /** Lists the statements that run or are not closed, followed by those that ended recently. */
+  /**
+   * Lists the statements that are running or still open, followed by the recently ended statements
+   * from the journal.
+   */
   public List<QueryJournal.QueryRecord> queries() {
     List<QueryJournal.QueryRecord> queries = new ArrayList<>();
     Set<String> listed = new HashSet<>();
@@ -407,8 +422,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /**
-   * Runs the preparation of a new session on the calling thread. The end of the session's
-   * connection interrupts it.
+   * Runs the setup of a new session on the calling thread. It is registered as an operation, so
+   * that it is interrupted if the client's connection closes.
    */
   public void prepareSession(Session session, Runnable preparation) {
     Operation operation = newOperation(session, OperationKind.SCHEMAS, "");
@@ -485,7 +500,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
         || !operation.session().isOwnedBy(caller)) {
       throw new NyalaException(ErrorCode.INVALID_HANDLE, "Invalid OperationHandle: " + guid);
     }
-    retriedStatements.remove(operation); // the client has received the handle
+    // The client has evidently received the handle, so it will not retry the request.
+    retriedStatements.remove(operation);
     return operation;
   }
 
@@ -498,8 +514,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * Checks for each running operation whether its user still has the rights it needs, and stops it
    * if not. The check is cheap while neither policies nor groups change.
    *
-   * @param renewal replaces the groups in a user's identity by the current ones. While it fails,
-   *     the groups that were last known stay in force
+   * @param renewal replaces the groups in a user's identity by the current ones. If it throws, the
+   *     session keeps its previous groups
    */
   public void recheckRights(UnaryOperator<UserIdentity> renewal) {
     for (Operation operation : all()) {
@@ -520,7 +536,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     } catch (RuntimeException e) {
       if (e instanceof NyalaException refusal && refusal.code().kind() == ErrorKind.ACCESS) {
         stop(operation, refusal);
-      } else { // the next round checks again, and so do fetches and commits
+      } else {
+        // Let the operation continue. The next periodic check tries again, and each fetch and
+        // commit also checks the rights.
         LOG.debug("Cannot check the rights for query {}", operation.queryId(), e);
       }
     }
@@ -549,9 +567,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   }
 
   /**
-   * Stops an operation that runs. Does nothing if it has ended or has begun to commit. If the
-   * operation has started a change in another system that cannot be stopped, the client soon gets
-   * an error saying that the change may still take effect.
+   * Stops an operation that runs. Does nothing if it has ended or has begun to commit. The
+   * operation may be in the middle of a catalog change that cannot be stopped. In that case the
+   * client gets an error after a short delay, which says that the change may still take effect.
    */
   private void stop(Operation operation, NyalaException reason) {
     if (operation.state().isTerminal()) {

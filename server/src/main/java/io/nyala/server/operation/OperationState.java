@@ -9,7 +9,8 @@ package io.nyala.server.operation;
  *     +----------+-----------+→ FAILED | CANCELED | TIMED_OUT → CLOSED
  * </pre>
  *
- * An operation goes from RUNNING directly to FINISHED if all of its rows fit into the spool.
+ * An operation goes from RUNNING directly to FINISHED if all of its rows fit into its result buffer
+ * ({@link ResultSpool}).
  */
 public enum OperationState {
   /** The statement is being compiled. */

@@ -84,7 +84,7 @@ public final class QueryJournal {
     }
   }
 
-  /** Returns the beginning of a statement's text, which is kept after the statement ended. */
+  /** Truncates a statement's text to the maximum length that the journal keeps. */
   static String shorten(String statement) {
     return statement.length() <= MAX_CHARACTERS
         ? statement

@@ -23,8 +23,8 @@ public record ResultMemory(
   }
 
   /**
-   * Creates the disk storage for one result; null without a disk. Its files are created on first
-   * use.
+   * Creates the disk storage for one result. Returns null if results may not be written to disk.
+   * The files are created on first use.
    */
   @Nullable RowsOnDisk createDiskStorage() {
     return disk == null ? null : new RowsOnDisk(disk, diskBytes);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers the rows of a result between the query and the client. Rows are addressed by their offset
- * in the result. Rows are released only after the client has fetched later rows and their memory is
- * needed. Until then, the client can fetch the same offset again.
+ * in the result. A row is released only when two things hold: the client has fetched later rows,
+ * and the memory is needed. Until then, the client can fetch the same offset again.
  *
  * <p>Backpressure: the producer waits while the buffer is full. If the results of all clients
  * together take nearly all memory, the producer waits as soon as one batch is buffered. If the
@@ -95,9 +95,9 @@ public final class ResultSpool implements ResultConsumer {
   }
 
   /**
-   * @param onRowsReady called when the producer has to wait for the client; may be called several
-   *     times
-   * @param name name of the spool's memory account
+   * @param onRowsReady called when the buffer is full, so that the client can start to fetch before
+   *     the query ends; may be called several times
+   * @param name name under which the buffer's memory use is tracked
    */
   public ResultSpool(
       ResultSchema schema,

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Recognizes retried requests to run a statement. Hive's drivers send a request again if an HTTP
  * connection ends without an answer: the same bytes, with the same sequence number. This class
- * remembers the statement that each session started last, until the client uses the statement's
- * handle, which proves that it received the answer. Thread-safe.
+ * remembers the last statement of each session. It forgets the statement when the client uses its
+ * handle, because that proves that the client received the answer. Thread-safe.
  */
 final class RetriedStatements {
   /**

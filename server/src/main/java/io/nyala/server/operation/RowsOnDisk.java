@@ -40,7 +40,10 @@ final class RowsOnDisk implements AutoCloseable {
     this.limitBytes = limitBytes;
   }
 
-  /** A file, with the number of its batches and the number of those not yet dropped. */
+  /**
+   * A spill file. It counts the batches that were written to it, and how many of them have not been
+   * dropped yet.
+   */
   private static final class SpoolFile {
     private final SpillFile file;
     private long writtenBatches;
@@ -117,7 +120,7 @@ final class RowsOnDisk implements AutoCloseable {
     return block.batch();
   }
 
-  /** Drops a batch, and deletes its file if that was the last batch in it. */
+  /** Drops a batch. Deletes its file if all other batches of that file have been dropped too. */
   void drop(BatchLocation location) {
     usedBytes -= location.length;
     if (--location.spoolFile.liveBatches == 0) {

@@ -48,7 +48,8 @@ final class VariableSubstitution {
       String value = value(matcher.group(1), settings).orElse(matcher.group());
       matcher.appendReplacement(replaced, Matcher.quoteReplacement(value));
       if (replaced.length() > GrammarLimits.DEFAULT.maxCharacters()) {
-        // a variable that contains itself twice doubles the text with each step
+        // Limit the length, because a variable that refers to itself twice doubles the text in each
+        // round of substitution.
         throw new NyalaException(
             ErrorCode.STATEMENT_TOO_LARGE,
             "With the values of its variables the statement has more than "

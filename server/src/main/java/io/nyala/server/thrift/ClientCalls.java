@@ -86,9 +86,9 @@ import org.apache.thrift.protocol.TMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the Thrift calls of one connection. Every call that names a handle checks that the
- * handle belongs to the connection's user. A failure becomes a status in the response instead of an
- * exception, so the connection survives.
+ * Implements the Thrift calls of one connection. Every call that takes a session or operation
+ * handle checks that the handle belongs to the connection's user. A failure becomes a status in the
+ * response instead of an exception, so the connection survives.
  */
 @SuppressWarnings("MethodName") // the names are Thrift's
 final class ClientCalls implements TCLIService.Iface {
@@ -100,14 +100,14 @@ final class ClientCalls implements TCLIService.Iface {
   private static final Duration LONG_POLL_TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * How long a status call waits for rows if the client sent it together with its statement. Quick
-   * statements thus need only one round trip.
+   * How long GetOperationStatus waits for rows if the client sent it in the same message as
+   * ExecuteStatement. A statement that finishes within this time needs only one round trip.
    */
   private static final Duration PIPELINED_STATUS_WAIT = Duration.ofMillis(100);
 
   /**
-   * Key of the OpenSession response that tells clients that an all-zero handle means the
-   * connection's most recent operation.
+   * Configuration key in the OpenSession response. It announces a Nyala extension: an all-zero
+   * operation handle refers to the connection's most recent operation.
    */
   private static final String LAST_OPERATION_FEATURE_KEY = "nyala.calls.of.last.operation";
 
@@ -123,21 +123,22 @@ final class ClientCalls implements TCLIService.Iface {
   private volatile @Nullable Operation lastOperation;
 
   /**
-   * Whether the client was told that {@link #lastOperation} has finished. If the client was told
-   * that the operation still runs, it will ask again with the operation's real handle. Calls with a
-   * handle of zeros must then neither return rows that have become ready since nor close the
-   * operation.
+   * Whether the last status call with an all-zero handle reported that {@link #lastOperation} has
+   * finished. If it did not, the client will repeat its calls with the real handle. The fetch and
+   * close calls with an all-zero handle must then do nothing, even if the operation has finished in
+   * the meantime.
    */
   private volatile boolean lastReportedFinished;
 
   /**
-   * The Thrift header of the current call; null for clients that keep one connection, which never
-   * retry calls.
+   * The Thrift header of the current call. Null for clients on a persistent connection, because
+   * only HTTP clients retry calls.
    */
   private volatile @Nullable TMessage currentCall;
 
   /**
-   * @param connectionId id of the connection; its end closes the sessions that are opened here
+   * @param connectionId id of the connection; sessions that are opened through it are closed when
+   *     it ends
    * @param caller finds the authenticated user; throws if the credentials belong to no user
    * @param tokens empty if this caller may not get delegation tokens, for example because it
    *     authenticated with one
@@ -166,13 +167,19 @@ final class ClientCalls implements TCLIService.Iface {
     currentCall = begun;
   }
 
-  /** Returns the sequence number that identifies the current call if it is retried, or 0. */
+  /**
+   * Returns the sequence number of the current call, by which a retry of the call can be
+   * recognized. Returns 0 if this client never retries or its sequence numbers are not reliable.
+   */
   private int retryNumber(Session session) {
     TMessage begun = currentCall;
     return begun == null || !session.calls().canIdentifyRetries() ? 0 : begun.seqid;
   }
 
-  /** Records that the current call uses a session. */
+  /**
+   * Records the sequence number of the current call in the session, so that retries can be
+   * recognized.
+   */
   private void recordCall(Session session) {
     TMessage begun = currentCall;
     if (begun != null) {
@@ -278,7 +285,7 @@ final class ClientCalls implements TCLIService.Iface {
       Map<String, String> answer = new HashMap<>();
       answer.put(
           "hive.server2.thrift.resultset.default.fetch.size", Integer.toString(DEFAULT_FETCH_SIZE));
-      // hive-jdbc answers nullsAreSortedHigh from this value
+      // Hive's JDBC driver uses this value for DatabaseMetaData.nullsAreSortedHigh.
       answer.put(
           SessionSetting.NULLS_LAST.key(),
           Boolean.toString(session.settings().flag(SessionSetting.NULLS_LAST)));
@@ -370,8 +377,9 @@ final class ClientCalls implements TCLIService.Iface {
   }
 
   /**
-   * Cancels an operation. A client that waits for the compilation of its statement has no handle of
-   * the operation yet; Nyala's own driver then sends the handle of the session.
+   * Cancels an operation. Also accepts a session handle, and then cancels the statement that the
+   * session is compiling. Nyala's own driver sends a session handle if it has not received the
+   * operation handle yet.
    */
   private void cancel(@Nullable TOperationHandle handle) {
     Operation operation;
@@ -413,7 +421,9 @@ final class ClientCalls implements TCLIService.Iface {
         runForStatus(
             () -> {
               Operation operation = operation(request.getOperationHandle());
-              // a call that was sent together with its statement must not delay the handle
+              // With an all-zero handle, this call came in the same message as ExecuteStatement. Do
+              // not wait for the compilation then, because that would delay the reply with the
+              // operation handle.
               Optional<ResultSchema> schema =
                   Handles.meansLastOperation(request.getOperationHandle())
                       ? operation.schema()

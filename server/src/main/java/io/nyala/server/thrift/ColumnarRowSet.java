@@ -12,8 +12,8 @@ import org.apache.thrift.protocol.TType;
 
 /**
  * A TRowSet that writes vectors directly into the reply, in the columnar form of protocol V6 and
- * later. The bytes are equal to those of the generated class, but no lists of boxed values are
- * built.
+ * later. It writes the same bytes as Thrift's generated TRowSet, but does not build lists of boxed
+ * values.
  */
 final class ColumnarRowSet extends TRowSet {
   private static final long serialVersionUID = 1L;

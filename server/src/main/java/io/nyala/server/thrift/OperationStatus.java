@@ -35,7 +35,9 @@ final class OperationStatus {
     if (operation.endedAtMillis() > 0) {
       response.setOperationCompleted(operation.endedAtMillis());
     }
-    if (state != OperationState.COMPILING) { // executeAsync of Hive's driver polls until it is set
+    // Leave hasResultSet unset during compilation, because executeAsync of Hive's driver polls
+    // until the field is set.
+    if (state != OperationState.COMPILING) {
       response.setHasResultSet(operation.hasResultSet());
     }
     response.setTaskStatus("[]");

@@ -106,8 +106,9 @@ final class ServerInfo {
       case CLI_NULL_COLLATION -> smallIntValue(0); // SQL_NC_HIGH
       case CLI_FETCH_DIRECTION -> bitmaskValue(1); // SQL_FD_FETCH_NEXT
       case CLI_SCROLL_CONCURRENCY -> bitmaskValue(1); // SQL_SCCO_READ_ONLY
-      case CLI_OJ_CAPABILITIES ->
-          bitmaskValue(0x7F); // left, right, full, nested, any order, inner, all comparisons
+      // All ODBC outer join flags: left, right, full, nested, any table order, inner table in
+      // an inner join, and all comparison operators.
+      case CLI_OJ_CAPABILITIES -> bitmaskValue(0x7F);
       case CLI_DEFAULT_TXN_ISOLATION, CLI_TXN_ISOLATION_OPTION, CLI_GETDATA_EXTENSIONS ->
           bitmaskValue(0);
       case CLI_ALTER_TABLE, CLI_CURSOR_SENSITIVITY -> bitmaskValue(0);

@@ -22,7 +22,7 @@ final class SessionConfiguration {
       Set.of(PROXY_USER_KEY, HIVECONF_PREFIX + PROXY_USER_KEY, "impala.doas.user");
   private static final int MAX_CLIENT_INFO_ENTRIES = 100;
 
-  /** Limit for the characters of a name and its value together. */
+  /** Maximum length in characters of one client info property, counting its name and its value. */
   private static final int MAX_CLIENT_INFO_LENGTH = 4_096;
 
   private SessionConfiguration() {}
@@ -51,15 +51,16 @@ final class SessionConfiguration {
    * Applies the client's configuration to a session. Ignores values of Hive's settings that Nyala
    * does not support.
    *
-   * @throws NyalaException the error of SET for a setting that is refused; DDL_FAILED for an
-   *     unknown database
+   * @throws NyalaException if a setting is refused, the same error as for a SET statement;
+   *     DDL_FAILED for an unknown database
    */
   static void apply(Session session, Map<String, String> configuration, MetadataService metadata) {
     for (Map.Entry<String, String> entry : configuration.entrySet()) {
       String key = entry.getKey();
       String value = entry.getValue();
       if (PROXY_USER_KEYS.contains(key)) {
-        continue; // the session already belongs to that user
+        // The session was already opened as the proxy user, see proxyUser().
+        continue;
       }
       if (key.equals(DATABASE_KEY)) {
         metadata.requireDatabase(session, value);
@@ -80,7 +81,8 @@ final class SessionConfiguration {
 
   private static void set(Session session, String key, String value) {
     if (key.startsWith("hive.server2.")) {
-      // drivers repeat their connection settings here; the server does not need them
+      // Ignore these keys. Drivers copy their own connection settings into the configuration, and
+      // the server does not need them.
       return;
     }
     if (!session.settings().setIfSupported(key, value)) {

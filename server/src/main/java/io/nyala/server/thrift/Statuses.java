@@ -16,9 +16,10 @@ final class Statuses {
   }
 
   /**
-   * Returns an error status in HiveServer2's format. From its info messages, hive-jdbc rebuilds the
-   * server's exception: class, message, length of the stack trace and number of its own frames. The
-   * status contains no stack frames.
+   * Returns an error status in HiveServer2's format. Hive's JDBC driver rebuilds the server's
+   * exception from the status's info messages. Each message has four parts: the exception class,
+   * the error text, the length of the stack trace, and the index of the exception's last own frame.
+   * This status contains no stack frames.
    */
   static TStatus error(Throwable failure) {
     NyalaException clientError = ClientErrors.callError(failure);

@@ -24,9 +24,9 @@ import org.apache.thrift.protocol.TType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one column of a page as a TColumn in TBinaryProtocol: the field of the union, the list of
- * values, and the bitset of nulls with the least significant bit first. Has one loop for each
- * physical kind of vector. For types that are sent as strings, it reuses one buffer for all values.
+ * Writes one column of a page as a TColumn in TBinaryProtocol: the header of the union member, the
+ * list of values, and a bitmap of the NULLs (least significant bit first). There is one loop for
+ * each class of vector. For types that are sent as strings, it reuses one buffer for all values.
  */
 final class ThriftColumnWriter {
   private static final int VALUES_FIELD = 1;

@@ -34,10 +34,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes Thrift messages and passes them to the {@link ClientCalls} of their connection. Each
  * connection has its own processor, which holds the authenticated user, so no thread-local is
- * needed. The transport calls this class in order per connection.
+ * needed. The transport passes the messages of each connection to this class in order.
  */
 public final class ThriftEndpoint implements MessageHandler {
-  /** Connection id for clients whose messages may each arrive on another connection. */
+  /**
+   * The connection id for HTTP clients. Each of their messages may arrive on a different
+   * connection.
+   */
   static final long NO_CONNECTION = -1;
 
   private final SessionRegistry sessions;
@@ -83,7 +86,7 @@ public final class ThriftEndpoint implements MessageHandler {
    * Answers a message of a client that authenticates every message, as over HTTP. Sessions of such
    * a client outlive the connection; they end when they are closed or idle for too long.
    *
-   * @param authority the authority that authenticated the caller
+   * @param authority how the caller was authenticated, for example by Kerberos or LDAP
    * @param caller finds the authenticated user; if it throws, the client gets the exception as the
    *     answer
    */

@@ -12,7 +12,10 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.type.TypeKind;
 import java.util.List;
 
-/** The operators + and - over dates, timestamps and intervals, and INTERVAL of an expression. */
+/**
+ * Implements the operators + and - for dates, timestamps and intervals. Also implements {@code
+ * INTERVAL (expression) unit}.
+ */
 public final class DateArithmeticKernels {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
 
@@ -27,8 +30,9 @@ public final class DateArithmeticKernels {
   }
 
   /**
-   * Finds a kernel by operation and operand types. The names contain the types, because several
-   * types share a physical kind: plusDateMonths, minusTimestampInterval.
+   * Finds the method of this class that implements an operation for the given operand types. The
+   * method names contain the SQL types, as in plusDateMonths, because several SQL types have the
+   * same Java type.
    */
   private static Kernel find(String operation, List<DataType> parameters, DataType result) {
     String name = operation + operandName(parameters.get(0)) + operandName(parameters.get(1));
@@ -51,8 +55,9 @@ public final class DateArithmeticKernels {
   }
 
   /**
-   * Returns a number of years or months as months. The count must be an INT and the result wraps,
-   * as in Hive's {@code GenericUDFInternalInterval}.
+   * Computes {@code INTERVAL (count) YEAR} or {@code MONTH} as a number of months. {@code unit} is
+   * the length of the unit in months. The result is NULL if the count does not fit into an INT. The
+   * product wraps at 32 bits, as in Hive's {@code GenericUDFInternalInterval}.
    */
   public static long intervalOf(long unit, long count, NullFlag nulls) {
     nulls.isNull = count != (int) count;
@@ -67,7 +72,10 @@ public final class DateArithmeticKernels {
     return intervalOf(unit, parser.count.seconds, nulls);
   }
 
-  /** Returns a number of days, hours, minutes or seconds. The unit must be whole seconds. */
+  /**
+   * Computes {@code INTERVAL (count) DAY}, {@code HOUR}, {@code MINUTE} or {@code SECOND}. {@code
+   * unit} is the length of the unit, and must be a whole number of seconds.
+   */
   public static void intervalOf(
       TimestampHolder unit, long count, TimestampHolder result, NullFlag nulls) {
     nulls.isNull = count != (int) count || unit.nanos != 0 || unit.seconds != (int) unit.seconds;

@@ -27,14 +27,15 @@ import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints and parses dates by a pattern of letters. Keeps the pattern compiled until it changes.
+ * Prints and parses dates by a pattern such as {@code yyyy-MM-dd}. Keeps the pattern compiled until
+ * it changes.
  *
- * <p>The style determines what the letters mean. Hive takes it from {@code hive.datetime.formatter}
- * and {@code hive.datetime.formatter.resolver.style}. The styles {@code strict}, {@code smart} and
- * {@code lenient} are those of {@link DateTimeFormatter}; {@code simple} is {@link
- * SimpleDateFormat}.
+ * <p>The parameter {@code style} selects the Java formatter that interprets the pattern. It
+ * corresponds to Hive's settings {@code hive.datetime.formatter} and {@code
+ * hive.datetime.formatter.resolver.style}. The styles {@code strict}, {@code smart} and {@code
+ * lenient} are those of {@link DateTimeFormatter}; {@code simple} is {@link SimpleDateFormat}.
  *
- * <p>Not thread-safe; each call site has its own instance.
+ * <p>Not thread-safe; each occurrence of a function in an expression has its own instance.
  */
 @SuppressWarnings("JavaUtilDate") // SimpleDateFormat requires java.util.Date.
 public final class DateFormat {
@@ -172,8 +173,8 @@ public final class DateFormat {
   }
 
   /**
-   * Appends a time by a pattern of {@link SimpleDateFormat}, in UTC and with the Gregorian calendar
-   * also for early dates. Returns false if the pattern is invalid.
+   * Formats a time with a {@link SimpleDateFormat} pattern and appends it. Uses UTC and the
+   * proleptic Gregorian calendar. Returns false if the pattern is invalid.
    */
   boolean appendLocal(long second, int nanos, ByteRange pattern, BytesBuilder result) {
     if (simple == null || !ByteRange.equal(pattern, lastPattern)) {

@@ -122,7 +122,10 @@ public final class DateKernels {
     return second(reader.read(text, nulls));
   }
 
-  /** Parses timestamps and times of day. Each call site has its own instance. */
+  /**
+   * Parses timestamps and times of day. Each occurrence of a function in an expression has its own
+   * instance.
+   */
   public static final class ClockReader {
     private final TimestampText parser = new TimestampText();
     private final TimestampHolder parsedTime = new TimestampHolder();
@@ -168,8 +171,8 @@ public final class DateKernels {
   }
 
   /**
-   * Appends the date as {@code yyyy-MM-dd}. Years above 9999 have no plus sign. Years before 1 are
-   * printed as {@link #year years of their era}.
+   * Adds months to a date and appends the result as {@code yyyy-MM-dd}. Years above 9999 have no
+   * plus sign. Years before 1 are printed as positive years BC, see {@link #year}.
    */
   public static void addMonths(long date, long months, BytesBuilder result) {
     long moved = addMonthsKeepingEnd(date, months);
@@ -182,8 +185,8 @@ public final class DateKernels {
   }
 
   /**
-   * Appends the date by a pattern of {@link java.text.SimpleDateFormat}, whatever formatter the
-   * session uses.
+   * Adds months to a timestamp and appends the formatted result. The format is always a {@link
+   * java.text.SimpleDateFormat} pattern, regardless of the session's formatter setting.
    */
   public static void addMonths(
       TimestampHolder timestamp,
@@ -340,13 +343,16 @@ public final class DateKernels {
     return clock.setZone(context.zone()).toInstant(timestamp.seconds);
   }
 
-  /** Returns the seconds since 1970. The format applies only to string arguments and is ignored. */
+  /**
+   * Returns the seconds since 1970. {@code format} is ignored, because unix_timestamp uses it only
+   * to parse string arguments.
+   */
   public static long unixTimestamp(
       TimestampHolder timestamp, ByteRange format, EvaluationContext context, ZoneClock clock) {
     return unixTimestamp(timestamp, context, clock);
   }
 
-  /** Parses a text without a format. */
+  /** Parses a timestamp string in the default format and returns its seconds since 1970. */
   public static long unixTimestamp(
       ByteRange text, EvaluationContext context, ClockReader reader, NullFlag nulls) {
     reader.parser.timestamp(text, reader.parsedTime, nulls);
@@ -386,8 +392,9 @@ public final class DateKernels {
   }
 
   /**
-   * Returns whole months if both dates have the same day of the month or are both the last day of
-   * their month. Otherwise the remaining days count as 1/31 of a month each.
+   * Returns the number of months from {@code b} to {@code a}. The result is a whole number if both
+   * dates have the same day of the month, or if both are the last day of their month. Otherwise
+   * each remaining day adds 1/31 of a month.
    */
   public static double monthsBetween(TimestampHolder a, TimestampHolder b, boolean round) {
     long left = CivilCalendar.dayOf(a.seconds);

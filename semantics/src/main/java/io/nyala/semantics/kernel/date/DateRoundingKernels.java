@@ -98,8 +98,8 @@ public final class DateRoundingKernels {
   }
 
   /**
-   * The calendar that uses Julian dates before 15 October 1582. Each call site has its own
-   * instance.
+   * The calendar that uses Julian dates before 15 October 1582. Each occurrence of a function in an
+   * expression has its own instance.
    */
   public static final class HybridCalendar {
     private final GregorianCalendar calendar = new GregorianCalendar(UTC, Locale.ROOT);

@@ -46,8 +46,8 @@ enum SqlDateField {
           .toList();
 
   /**
-   * Hive's name of the part of the date or time that the element denotes. A pattern for parsing may
-   * contain only one element with each name.
+   * Hive's name for the date or time field that this element represents, such as "Year". A pattern
+   * that is used for parsing may contain each field only once.
    */
   final String partName;
 

@@ -17,15 +17,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kernels of CAST … FORMAT. An instance keeps the pattern of one call site compiled. Not
- * thread-safe.
+ * Implements CAST … FORMAT. An instance caches the compiled pattern for one such cast in an
+ * expression. Not thread-safe.
  */
 public final class SqlDateFormat {
   private static final int MAX_NAME_LENGTH = "September".length();
 
   private @Nullable SqlDatePattern pattern;
 
-  /** Throws if a pattern is invalid for this direction of the conversion. */
+  /**
+   * Checks a pattern. Throws if it cannot be used for formatting (if {@code toText} is true) or for
+   * parsing (if {@code toText} is false).
+   */
   public static void check(String pattern, boolean toText) {
     SqlDatePattern compiled = SqlDatePattern.of(pattern);
     var unused = toText ? compiled.requirePrintable() : compiled.requireParsable();

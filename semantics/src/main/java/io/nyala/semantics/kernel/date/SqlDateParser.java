@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Parses one text by a {@link SqlDatePattern} that was checked with {@code requireParsable}. Use an
- * instance for one text only.
+ * Parses one string with a {@link SqlDatePattern}. The pattern must have passed {@link
+ * SqlDatePattern#requireParsable}. An instance cannot be reused for another string.
  */
 final class SqlDateParser {
   private static final int MAX_ZONE_HOUR = 15;
@@ -88,7 +88,9 @@ final class SqlDateParser {
     position += expected.length();
   }
 
-  /** Skips separators. Any sequence of separators matches any other. */
+  /**
+   * Skips one or more separator characters. They need not be the same separators as in the pattern.
+   */
   private void skipSeparators() {
     int start = position;
     while (position < text.length() && "-./,';: ".indexOf(text.charAt(position)) >= 0) {
@@ -153,8 +155,10 @@ final class SqlDateParser {
   }
 
   /**
-   * Completes a two-digit year. In the first half of a century, 50 to 99 are years of the previous
-   * century. In the second half, 0 to 49 are years of the next century.
+   * Adds the century to a two-digit year, by the rule of the element RR. If the current year ends
+   * in 00 to 49, the values 50 to 99 are years of the previous century. If it ends in 50 to 99, the
+   * values 0 to 49 are years of the next century. All other values are years of the current
+   * century.
    */
   private int roundTwoDigitYear(int year) {
     int century = currentYear / 100 * 100;

@@ -13,16 +13,18 @@ import java.util.Set;
  * A parsed pattern of CAST … FORMAT, as SQL:2016 and Hive define it: {@code YYYY-MM-DD
  * HH24:MI:SS.FF3}.
  *
- * @param exact whether the pattern contains FX
+ * @param exact whether the pattern contains the modifier FX, which requires the input to have
+ *     exactly the pattern's field lengths and separators
  */
 record SqlDatePattern(List<Element> elements, boolean exact) {
   /**
    * An element of the pattern.
    *
-   * @param text the element as written. For names its letter case matters; for texts and separators
-   *     it is the literal text.
+   * @param text the element as written in the pattern. For month and weekday names, its letter case
+   *     determines the case of the output. For quoted text and separators, it is the literal text.
    * @param digits maximum number of digits
-   * @param fill whether leading zeros and trailing blanks are written; false after FM
+   * @param fill whether leading zeros and trailing blanks are written; false if the modifier FM
+   *     precedes the element
    */
   record Element(SqlDateField field, String text, int digits, boolean fill) {}
 
@@ -67,7 +69,10 @@ record SqlDatePattern(List<Element> elements, boolean exact) {
     return new SqlDatePattern(List.copyOf(elements), exact);
   }
 
-  /** Throws if FM precedes an element that is not a part of a date or time. */
+  /**
+   * Throws if {@code fill} is false. The modifier FM sets it to false, and is allowed only directly
+   * before a date or time field.
+   */
   private static void rejectPendingFillMode(boolean fill, int index) {
     if (!fill) {
       throw invalidPattern(
@@ -113,8 +118,8 @@ record SqlDatePattern(List<Element> elements, boolean exact) {
   /**
    * Checks that the pattern can parse a text.
    *
-   * @throws NyalaException SEMANTIC_ERROR if the pattern does not determine a date, or determines a
-   *     part twice
+   * @throws NyalaException SEMANTIC_ERROR if the pattern lacks a field that a complete date needs,
+   *     or contains a field twice
    */
   SqlDatePattern requireParsable() {
     Set<SqlDateField> fields = EnumSet.noneOf(SqlDateField.class);

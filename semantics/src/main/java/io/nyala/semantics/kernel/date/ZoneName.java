@@ -5,8 +5,9 @@ import io.nyala.semantics.value.ByteRange;
 import java.util.TimeZone;
 
 /**
- * Caches the clock of a time zone until the name of the zone changes. Not thread-safe; each call
- * site has its own instance.
+ * Caches the {@link ZoneClock} (the converter between instants and local times) for the most recent
+ * time zone name. Not thread-safe; each occurrence of a function in an expression has its own
+ * instance.
  */
 public final class ZoneName {
   private final ByteRange lastName = new ByteRange();

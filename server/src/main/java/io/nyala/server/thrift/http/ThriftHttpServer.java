@@ -32,9 +32,9 @@ public final class ThriftHttpServer implements AutoCloseable {
   /**
    * Limits of the port.
    *
-   * @param messageBytes longest message
-   * @param threads requests that are served at a time
-   * @param connections connections that are open at a time
+   * @param messageBytes maximum size of a message
+   * @param threads maximum number of requests that are served at the same time
+   * @param connections maximum number of open connections
    */
   public record Limits(int messageBytes, int threads, int connections) {}
 
