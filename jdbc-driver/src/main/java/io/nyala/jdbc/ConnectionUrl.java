@@ -53,12 +53,12 @@ final class ConnectionUrl implements ConnectionOptions {
   static ConnectionUrl parse(String url, Properties info) throws SQLException {
     Matcher matcher = URL_PATTERN.matcher(url);
     if (!matcher.matches()) {
-      throw invalid(
+      throw invalidUrlError(
           "The URL is invalid. Write jdbc:nyala://host:port/database;name=value;name=value");
     }
     int port = matcher.group(2) == null ? DEFAULT_PORT : Integer.parseInt(matcher.group(2));
     if (port < 1 || port > 65535) {
-      throw invalid("The port " + port + " in the URL is not between 1 and 65535");
+      throw invalidUrlError("The port " + port + " in the URL is not between 1 and 65535");
     }
     String database = matcher.group(3) == null ? "" : matcher.group(3);
     Map<DriverProperty, String> properties = new EnumMap<>(DriverProperty.class);
@@ -71,7 +71,8 @@ final class ConnectionUrl implements ConnectionOptions {
       if (!part.isBlank()) {
         int equals = part.indexOf('=');
         if (equals <= 0) {
-          throw invalid("The part '" + part + "' of the URL does not have the form name=value");
+          throw invalidUrlError(
+              "The part '" + part + "' of the URL does not have the form name=value");
         }
         putProperty(
             properties, settings, part.substring(0, equals).trim(), part.substring(equals + 1));
@@ -98,7 +99,7 @@ final class ConnectionUrl implements ConnectionOptions {
     }
     Optional<DriverProperty> property = DriverProperty.findByKey(name);
     if (property.isEmpty()) {
-      throw invalid(
+      throw invalidUrlError(
           "The driver has no property '"
               + name
               + "'. It has "
@@ -113,16 +114,16 @@ final class ConnectionUrl implements ConnectionOptions {
     requireOneOf(DriverProperty.AUTHENTICATION, "kerberos", "password", "jwt", "none");
     requireOneOf(DriverProperty.TRANSPORT, "binary", "http");
     requireOneOf(DriverProperty.SSL, "true", "false");
-    checkSecrets();
+    checkCredentials();
     if (usesKerberos() && get(DriverProperty.PRINCIPAL) == null) {
-      throw invalid(
+      throw invalidUrlError(
           "The property principal is missing. Add the Kerberos principal of the server,"
               + " such as ;principal=nyala/"
               + host
               + "@REALM");
     }
     if (get(DriverProperty.KEYTAB) != null && get(DriverProperty.USER_PRINCIPAL) == null) {
-      throw invalid(
+      throw invalidUrlError(
           "The property user.principal is missing. Set it to the principal of the keytab,"
               + " such as etl@REALM");
     }
@@ -131,13 +132,13 @@ final class ConnectionUrl implements ConnectionOptions {
     nonNegativeInt(DriverProperty.SOCKET_TIMEOUT);
     nonNegativeInt(DriverProperty.QUERY_TIMEOUT);
     if (nonNegativeInt(DriverProperty.FETCH_SIZE) == 0) {
-      throw invalid("fetchSize must be at least 1");
+      throw invalidUrlError("fetchSize must be at least 1");
     }
   }
 
   private void requireOneOf(DriverProperty property, String... values) throws SQLException {
     if (!Arrays.asList(values).contains(get(property))) {
-      throw invalid(
+      throw invalidUrlError(
           "The property "
               + property.key()
               + " is '"
@@ -152,7 +153,7 @@ final class ConnectionUrl implements ConnectionOptions {
    * loopback address. Kerberos over HTTP has the same requirement, unless the URL sets {@code
    * saslQop=auth} to accept unencrypted traffic.
    */
-  private void checkSecrets() throws SQLException {
+  private void checkCredentials() throws SQLException {
     String authentication = get(DriverProperty.AUTHENTICATION);
     boolean password = authentication.equals("password");
     boolean token = authentication.equals("jwt");
@@ -160,16 +161,16 @@ final class ConnectionUrl implements ConnectionOptions {
         && (get(DriverProperty.USER) == null
             || get(DriverProperty.PASSWORD) == null
             || get(DriverProperty.PASSWORD).isEmpty())) {
-      throw invalid("auth=password requires the properties user and password");
+      throw invalidUrlError("auth=password requires the properties user and password");
     }
     if (token && get(DriverProperty.TOKEN) == null && get(DriverProperty.TOKEN_FILE) == null) {
-      throw invalid("auth=jwt requires the property token or tokenFile");
+      throw invalidUrlError("auth=jwt requires the property token or tokenFile");
     }
     if (token && !usesHttp()) {
-      throw invalid("auth=jwt requires transport=http");
+      throw invalidUrlError("auth=jwt requires transport=http");
     }
     if ((password || token) && !usesTls() && !isLoopback()) {
-      throw invalid(
+      throw invalidUrlError(
           "auth="
               + authentication
               + " requires ssl=true, because the password or token would be sent unencrypted");
@@ -179,7 +180,7 @@ final class ConnectionUrl implements ConnectionOptions {
         && !get(DriverProperty.SASL_QOP).equals("auth")
         && !usesTls()
         && !isLoopback()) {
-      throw invalid(
+      throw invalidUrlError(
           "transport=http without ssl=true sends statements, rows and the session cookie"
               + " unencrypted. Add ssl=true, or saslQop=auth if the network is trusted");
     }
@@ -202,7 +203,7 @@ final class ConnectionUrl implements ConnectionOptions {
   int nonNegativeInt(DriverProperty property) throws SQLException {
     String text = get(property);
     if (!text.matches("\\d{1,7}")) {
-      throw invalid(
+      throw invalidUrlError(
           "The property "
               + property.key()
               + " is '"
@@ -236,7 +237,8 @@ final class ConnectionUrl implements ConnectionOptions {
   public String serverPrincipal() throws SQLException {
     String principal = get(DriverProperty.PRINCIPAL);
     if (!principal.matches("[^/@]+/[^/@]+(@[^/@]+)?")) {
-      throw invalid("The property principal is '" + principal + "'. Set it to name/host@REALM");
+      throw invalidUrlError(
+          "The property principal is '" + principal + "'. Set it to name/host@REALM");
     }
     if (!principal.contains("/_HOST")) {
       return principal;
@@ -349,7 +351,7 @@ final class ConnectionUrl implements ConnectionOptions {
     return nonNegativeInt(DriverProperty.SOCKET_TIMEOUT) * 1000;
   }
 
-  private static SQLException invalid(String message) {
+  private static SQLException invalidUrlError(String message) {
     return new SQLException(message, "08001");
   }
 }

@@ -34,7 +34,7 @@ final class Conversions {
 
   static long toLong(ColumnData data, int row, long min, long max) throws SQLException {
     if (data instanceof ColumnData.Longs) {
-      return inRange(((ColumnData.Longs) data).value(row), min, max);
+      return requireInRange(((ColumnData.Longs) data).value(row), min, max);
     }
     if (data instanceof ColumnData.Booleans) {
       return ((ColumnData.Booleans) data).value(row) ? 1 : 0;
@@ -47,7 +47,7 @@ final class Conversions {
     return decimal.longValueExact();
   }
 
-  private static long inRange(long value, long min, long max) throws SQLException {
+  private static long requireInRange(long value, long min, long max) throws SQLException {
     if (value < min || value > max) {
       throw outOfRange(Long.toString(value));
     }

@@ -180,36 +180,37 @@ final class AggregateFunctions {
       String name, List<DataType> argumentTypes, boolean integersOnly) {
     Arguments.count(name, argumentTypes, 2, 2);
     DataType type = argumentTypes.get(0);
-    DataType share = argumentTypes.get(1);
+    DataType fractionType = argumentTypes.get(1);
     boolean fits = integersOnly ? type.isInteger() : type.isNumeric();
-    if (!fits && type.kind() != TypeKind.VOID || !isFractionType(share)) {
+    if (!fits && type.kind() != TypeKind.VOID || !isFractionType(fractionType)) {
       throw Arguments.wrongTypes(
           name, argumentTypes, name + (integersOnly ? "(bigint, double)" : "(double, double)"));
     }
     return new Signature(
-        List.of(integersOnly ? DataType.BIGINT : DataType.DOUBLE, percentileResultType(share)),
-        percentileResultType(share),
+        List.of(
+            integersOnly ? DataType.BIGINT : DataType.DOUBLE, percentileResultType(fractionType)),
+        percentileResultType(fractionType),
         List.of(DataType.BINARY));
   }
 
   private static Signature approximatePercentileSignature(
       String name, List<DataType> argumentTypes) {
     Arguments.count(name, argumentTypes, 2, 3);
-    DataType share = argumentTypes.get(1);
+    DataType fractionType = argumentTypes.get(1);
     boolean binsFit = argumentTypes.size() == 2 || argumentTypes.get(2).isInteger();
     if (!argumentTypes.get(0).isNumeric()
-        || !isFractionType(share)
-        || share.isInteger()
+        || !isFractionType(fractionType)
+        || fractionType.isInteger()
         || !binsFit) {
       throw Arguments.wrongTypes(
           name, argumentTypes, name + "(number, double)  " + name + "(number, double, int)");
     }
     List<DataType> parameters =
-        new ArrayList<>(List.of(DataType.DOUBLE, percentileResultType(share)));
+        new ArrayList<>(List.of(DataType.DOUBLE, percentileResultType(fractionType)));
     if (argumentTypes.size() == 3) {
       parameters.add(DataType.INT);
     }
-    return new Signature(parameters, percentileResultType(share), List.of(DataType.BINARY));
+    return new Signature(parameters, percentileResultType(fractionType), List.of(DataType.BINARY));
   }
 
   private static Signature approximateDistinctSignature(String name, List<DataType> argumentTypes) {

@@ -127,7 +127,7 @@ final class ArrayFunctions {
               argumentTypes
                   .subList(1, argumentTypes.size())
                   .forEach(type -> parameters.add(STRING));
-              return convertedSignature(name, argumentTypes, parameters, STRING);
+              return checkedCastSignature(name, argumentTypes, parameters, STRING);
             })
         .columns(ElementKernels::join);
     t.scalar(
@@ -275,7 +275,7 @@ final class ArrayFunctions {
     return Signature.scalar(argumentTypes, new ArrayType(map.children().get(childIndex)));
   }
 
-  private static Signature convertedSignature(
+  private static Signature checkedCastSignature(
       String name, List<DataType> argumentTypes, List<DataType> parameters, DataType result) {
     SignatureRule check =
         (n, types) -> {

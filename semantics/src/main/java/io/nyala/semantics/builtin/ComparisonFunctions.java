@@ -50,12 +50,12 @@ final class ComparisonFunctions {
         .scalar("greatest", "greatest(a, b, …) - the greatest of the values; NULL if one is NULL")
         .leakproof()
         .types(ComparisonFunctions::greatestOrLeastSignature)
-        .kernels(extremeKernel("greatest"));
+        .kernels(greatestOrLeastKernel("greatest"));
     table
         .scalar("least", "least(a, b, …) - the least of the values; NULL if one is NULL")
         .leakproof()
         .types(ComparisonFunctions::greatestOrLeastSignature)
-        .kernels(extremeKernel("least"));
+        .kernels(greatestOrLeastKernel("least"));
     table
         .scalar("if", "if(condition, a, b) - a if the condition is true, b if it is false or NULL")
         .leakproof()
@@ -250,7 +250,7 @@ final class ComparisonFunctions {
     return result;
   }
 
-  private static KernelRule extremeKernel(String method) {
+  private static KernelRule greatestOrLeastKernel(String method) {
     return (parameters, result) -> Kernel.find(ComparisonKernels.class, method, parameters, result);
   }
 

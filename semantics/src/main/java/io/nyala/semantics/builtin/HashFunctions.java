@@ -34,12 +34,12 @@ final class HashFunctions {
               Arguments.count(n, actual, 1, Integer.MAX_VALUE);
               return Signature.scalar(actual, INT);
             })
-        .rewrite((type, arguments) -> combine(name, arguments))
+        .rewrite((type, arguments) -> combineArgumentHashes(name, arguments))
         .kernels((parameters, result) -> kernel(prefix, parameters, result))
         .columns(call -> NestedHash.of(call, prefix.equals("murmur")));
   }
 
-  private static Expression combine(String name, List<Expression> arguments) {
+  private static Expression combineArgumentHashes(String name, List<Expression> arguments) {
     Expression result = new Expression.Call(name, INT, arguments.subList(0, 1));
     for (int i = 1; i < arguments.size(); i++) {
       Expression next = new Expression.Call(name, INT, arguments.subList(i, i + 1));

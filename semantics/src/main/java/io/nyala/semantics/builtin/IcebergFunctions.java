@@ -27,7 +27,7 @@ final class IcebergFunctions {
         .example("iceberg_bucket(34, 16)", "3")
         .types(
             (name, actual) ->
-                Signature.scalar(List.of(firstParameter(name, actual, true), INT), INT))
+                Signature.scalar(List.of(resolveFirstParameterType(name, actual, true), INT), INT))
         .kernels(
             (parameters, result) ->
                 Kernel.find(
@@ -43,7 +43,7 @@ final class IcebergFunctions {
         .example("iceberg_truncate(-1, 10)", "-10")
         .types(
             (name, actual) -> {
-              DataType type = firstParameter(name, actual, false);
+              DataType type = resolveFirstParameterType(name, actual, false);
               return Signature.scalar(List.of(type, INT), type);
             })
         .kernels(IcebergFunctions::truncateKernel);
@@ -71,7 +71,8 @@ final class IcebergFunctions {
    * Checks the arguments of iceberg_bucket or iceberg_truncate. Returns the type to which the first
    * argument is cast.
    */
-  private static DataType firstParameter(String name, List<DataType> actual, boolean acceptsTimes) {
+  private static DataType resolveFirstParameterType(
+      String name, List<DataType> actual, boolean acceptsTimes) {
     Arguments.count(name, actual, 2, 2);
     DataType type = actual.get(0);
     DataType parameter =

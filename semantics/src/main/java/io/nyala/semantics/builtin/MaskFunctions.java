@@ -108,22 +108,23 @@ final class MaskFunctions {
   }
 
   private static void add(FunctionTable table, String name, String summary) {
-    boolean counted = !name.equals("mask");
+    boolean hasCountArgument = !name.equals("mask");
     table
         .scalar(name, summary)
         .example(name + "('AbC-12')", "a masked text")
-        .types((n, actual) -> maskSignature(n, actual, counted))
-        .rewrite((type, arguments) -> withDefaultArguments(name, counted, type, arguments))
+        .types((n, actual) -> maskSignature(n, actual, hasCountArgument))
+        .rewrite((type, arguments) -> withDefaultArguments(name, hasCountArgument, type, arguments))
         .kernels(maskKernel(KERNEL_METHODS.get(name)));
   }
 
-  private static Signature maskSignature(String name, List<DataType> actual, boolean counted) {
-    Arguments.count(name, actual, 1, counted ? 7 : 9);
+  private static Signature maskSignature(
+      String name, List<DataType> actual, boolean hasCountArgument) {
+    Arguments.count(name, actual, 1, hasCountArgument ? 7 : 9);
     List<DataType> parameters = new ArrayList<>();
     parameters.add(actual.get(0));
     for (int i = 1; i < actual.size(); i++) {
       DataType type = actual.get(i);
-      boolean isNumber = counted ? i == 1 : i >= 6;
+      boolean isNumber = hasCountArgument ? i == 1 : i >= 6;
       boolean fits =
           isNumber
               ? TypeCoercion.convertible(type, INT)
@@ -137,7 +138,7 @@ final class MaskFunctions {
   }
 
   private static Expression withDefaultArguments(
-      String name, boolean counted, DataType type, List<Expression> arguments) {
+      String name, boolean hasCountArgument, DataType type, List<Expression> arguments) {
     Expression value = arguments.get(0);
     boolean maskable = type.isCharacter() || type.isInteger() || type.kind() == TypeKind.DATE;
     if (!maskable) {
@@ -145,7 +146,7 @@ final class MaskFunctions {
     }
     List<Expression> all = new ArrayList<>();
     all.add(value);
-    if (counted) {
+    if (hasCountArgument) {
       all.add(arguments.size() > 1 ? arguments.get(1) : intLiteral(4));
     }
     int given = all.size();
@@ -156,7 +157,7 @@ final class MaskFunctions {
               ? replacementCharacter(arguments.get(index), i == 4)
               : DEFAULT_REPLACEMENTS.get(i));
     }
-    if (type.kind() == TypeKind.DATE && counted) {
+    if (type.kind() == TypeKind.DATE && hasCountArgument) {
       // mask_first_n and the other partial masks cannot keep a part of a date, so they mask the
       // whole date.
       List<Expression> whole = new ArrayList<>(List.of(value));
@@ -164,7 +165,7 @@ final class MaskFunctions {
       whole.addAll(DEFAULT_DATE_PARTS);
       return new Expression.Call("mask", type, whole);
     }
-    if (!counted) {
+    if (!hasCountArgument) {
       for (int i = 0; i < DEFAULT_DATE_PARTS.size(); i++) {
         int index = 6 + i;
         all.add(index < arguments.size() ? arguments.get(index) : DEFAULT_DATE_PARTS.get(i));

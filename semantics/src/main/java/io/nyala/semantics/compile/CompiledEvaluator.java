@@ -111,7 +111,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
    * use the program for any encoding. Each program has its own random generator, so switching
    * programs would restart the sequence.
    */
-  private boolean isFlat(VectorView[] views, int size) {
+  private boolean canUseFlatProgram(VectorView[] views, int size) {
     for (VectorView view : views) {
       if (view.ids(size) != null) {
         return false;
@@ -149,7 +149,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       }
     }
     VectorView[] views = views(batch);
-    RowProgram program = program(isFlat(views, batch.size()), false, count);
+    RowProgram program = program(canUseFlatProgram(views, batch.size()), false, count);
     if (program == null) {
       return interpretAll(batch, rows, count);
     }
@@ -263,7 +263,7 @@ final class CompiledEvaluator implements ExpressionEvaluator {
       return filterEntries(dictionary, rows, count, selectedRows);
     }
     VectorView[] views = views(batch);
-    RowProgram program = program(isFlat(views, batch.size()), true, count);
+    RowProgram program = program(canUseFlatProgram(views, batch.size()), true, count);
     if (program == null) {
       return getOrCreateInterpreters().get(0).filter(batch, rows, count, selectedRows);
     }

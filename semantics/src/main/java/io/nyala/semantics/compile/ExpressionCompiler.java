@@ -104,7 +104,7 @@ public final class ExpressionCompiler {
         continue;
       }
       Optional<Expression> whole =
-          ColumnStages.isNeeded(expression) ? Optional.empty() : compilableForm(expression);
+          ColumnStages.isNeeded(expression) ? Optional.empty() : prepareIfCompilable(expression);
       if (whole.isPresent()) {
         outputs.add(i);
         compilable.add(whole.get());
@@ -177,7 +177,7 @@ public final class ExpressionCompiler {
   }
 
   private ExpressionEvaluator evaluator(Expression expression, EvaluationContext context) {
-    Optional<Expression> whole = compilableForm(expression);
+    Optional<Expression> whole = prepareIfCompilable(expression);
     if (whole.isPresent()) {
       return new CompiledEvaluator(this, List.of(whole.get()), context, interpretedRows);
     }
@@ -189,7 +189,7 @@ public final class ExpressionCompiler {
    * Returns the expression prepared for code generation. Returns empty if the expression must be
    * interpreted.
    */
-  private Optional<Expression> compilableForm(Expression expression) {
+  private Optional<Expression> prepareIfCompilable(Expression expression) {
     return compiling
         ? Optional.of(ExpressionAnalysis.prepareForCompilation(expression))
             .filter(ExpressionAnalysis::isCompilable)

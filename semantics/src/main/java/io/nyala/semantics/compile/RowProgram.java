@@ -15,7 +15,7 @@ public abstract class RowProgram {
    * take milliseconds. The constant is public because Janino, which compiles the generated classes,
    * cannot access protected constants of other packages.
    */
-  public static final int UNCHECKED_ROWS = 64;
+  public static final int ROWS_PER_CANCELLATION_CHECK = 64;
 
   /**
    * Buffers for intermediate strings: results of function calls that are arguments of other calls.

@@ -47,9 +47,9 @@ final class SourceGenerator {
    */
   private static final String ROW_LOOP =
       """
-      for (int from = 0; from < count; from += UNCHECKED_ROWS) {
+      for (int from = 0; from < count; from += ROWS_PER_CANCELLATION_CHECK) {
       context.cancellation().check();
-      int to = Math.min(count, from + UNCHECKED_ROWS);
+      int to = Math.min(count, from + ROWS_PER_CANCELLATION_CHECK);
       for (int i = from; i < to; i++) {
       int r = rows[i];
       """;

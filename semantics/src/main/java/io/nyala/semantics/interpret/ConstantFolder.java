@@ -47,7 +47,7 @@ public final class ConstantFolder {
 
   private static final int MAX_TOTAL_LITERAL_BYTES = 16 << 20;
 
-  private static final EvaluationContext NO_QUERY =
+  private static final EvaluationContext PLACEHOLDER_CONTEXT =
       new EvaluationContext(Instant.EPOCH, ZoneOffset.UTC, "", 0, CancellationToken.ofThread());
 
   private final Optional<EvaluationContext> context;
@@ -104,11 +104,12 @@ public final class ConstantFolder {
       return result;
     }
     try {
-      var vector = Interpreter.evaluate(result, new VectorBatch(1), context.orElse(NO_QUERY));
+      var vector =
+          Interpreter.evaluate(result, new VectorBatch(1), context.orElse(PLACEHOLDER_CONTEXT));
       long withParts = remainingBytes;
       // The new literal replaces the literals of the children, so return their bytes to the budget.
       remainingBytes = before;
-      if (tryChargeLiteral(vector, result.type())) {
+      if (tryReserveLiteralBytes(vector, result.type())) {
         return new Literal(result.type(), Literals.value(vector, 0, result.type()));
       }
       remainingBytes = withParts;
@@ -119,7 +120,7 @@ public final class ConstantFolder {
     }
   }
 
-  private boolean tryChargeLiteral(Vector value, DataType type) {
+  private boolean tryReserveLiteralBytes(Vector value, DataType type) {
     long bytes = Math.max(value.retainedBytes(), Long.BYTES * countValues(value));
     if (bytes <= SMALL_LITERAL_BYTES) {
       return true;

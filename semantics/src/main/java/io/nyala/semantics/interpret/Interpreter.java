@@ -130,7 +130,7 @@ public final class Interpreter {
     for (Expression expression : expressions) {
       Vector value = evaluate(expression, batch);
       if (!(expression instanceof Expression.ColumnReference || expression instanceof Literal)) {
-        chargeIntermediate(value);
+        trackIntermediateSize(value);
       }
       values.add(value);
     }
@@ -141,7 +141,7 @@ public final class Interpreter {
    * Adds the size of an intermediate result to {@link #intermediateBytes}. Throws if the total
    * exceeds {@link BytesBuilder#GROUP_LIMIT}.
    */
-  private void chargeIntermediate(Vector value) {
+  private void trackIntermediateSize(Vector value) {
     intermediateBytes += ValueBytes.ownedBytes(value);
     if (intermediateBytes > BytesBuilder.GROUP_LIMIT) {
       throw BytesBuilder.groupTooLarge();
@@ -297,7 +297,7 @@ public final class Interpreter {
     if (count > 0) {
       Vector values = evaluate(value, LazyRowViews.select(batch, rows, count));
       // The values stay in memory until the other branches have been evaluated.
-      chargeIntermediate(values);
+      trackIntermediateSize(values);
       VectorView view = VectorView.of(values);
       for (int i = 0; i < count; i++) {
         result.copy(rows[i], view, i);
@@ -311,7 +311,7 @@ public final class Interpreter {
     int count = batch.size();
     for (Expression argument : node.arguments()) {
       Vector values = evaluate(argument, LazyRowViews.select(batch, undecidedRows, count));
-      chargeIntermediate(values);
+      trackIntermediateSize(values);
       VectorView view = VectorView.of(values);
       int[] left = new int[count];
       int leftCount = 0;
@@ -342,7 +342,7 @@ public final class Interpreter {
     List<VectorView> candidates = new ArrayList<>();
     for (Expression candidate : node.arguments().subList(1, node.arguments().size())) {
       Vector values = evaluate(candidate, batch);
-      chargeIntermediate(values);
+      trackIntermediateSize(values);
       candidates.add(VectorView.of(values));
     }
     FlatVectorBuilder result = new FlatVectorBuilder(DataType.BOOLEAN, batch.size());

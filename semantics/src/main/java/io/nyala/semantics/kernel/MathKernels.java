@@ -316,7 +316,7 @@ public final class MathKernels {
     result.set(value);
     int cut = (int) Math.min(39, Math.max(0, fromScale - digits));
     result.scaleDown(cut);
-    finishRounded(fromScale - cut, result, precision, scale, nulls);
+    rescaleToResultType(fromScale - cut, result, precision, scale, nulls);
   }
 
   public static void broundDecimal(
@@ -358,10 +358,10 @@ public final class MathKernels {
       boolean negative = value.isNegative();
       result.add(negative ? -1 : 0, negative ? -1 : 1);
     }
-    finishRounded(fromScale - cut, result, precision, scale, nulls);
+    rescaleToResultType(fromScale - cut, result, precision, scale, nulls);
   }
 
-  private static void finishRounded(
+  private static void rescaleToResultType(
       int valueScale, Int128 result, int precision, int scale, NullFlag nulls) {
     DecimalKernels.roundToScale(result, valueScale, precision, scale, nulls);
   }
@@ -413,7 +413,7 @@ public final class MathKernels {
       NullFlag nulls) {
     int cut = (int) Math.min(38, Math.max(0, fromScale - digits));
     truncate(value, cut, scratch, result);
-    finishRounded(fromScale - cut, result, precision, scale, nulls);
+    rescaleToResultType(fromScale - cut, result, precision, scale, nulls);
   }
 
   public static long widthBucket(

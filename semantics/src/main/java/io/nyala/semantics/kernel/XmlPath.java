@@ -40,7 +40,7 @@ import org.xml.sax.SAXParseException;
  * has its own instance.
  */
 public final class XmlPath {
-  private static final ErrorHandler SILENT =
+  private static final ErrorHandler THROWING_ERROR_HANDLER =
       new ErrorHandler() {
         @Override
         public void warning(SAXParseException e) {}
@@ -80,7 +80,7 @@ public final class XmlPath {
    * Maximum total length of the string values of all elements. A text node is counted once for each
    * enclosing element. The evaluator may compute all these values without a check for cancellation.
    */
-  private static final long MAX_NESTED_TEXT = 500_000_000L;
+  private static final long MAX_TOTAL_ELEMENT_TEXT_LENGTH = 500_000_000L;
 
   /** Maximum length of a path in bytes. Compilation cannot be interrupted. */
   private static final int MAX_PATH_LENGTH = 16_384;
@@ -105,13 +105,13 @@ public final class XmlPath {
    * Maximum number of nodes that the JDK's evaluator may index without checks for cancellation.
    * That takes a fraction of a second. Larger documents use {@link #withIndexing}.
    */
-  private static final int EASY_NODES = 100_000;
+  private static final int MAX_UNGUARDED_INDEX_NODES = 100_000;
 
   /**
    * An XPath expression that visits every node of the document and selects none. It checks for
    * cancellation at each node.
    */
-  private static final String INDEXING = "/descendant::node()[not($running)]";
+  private static final String VISIT_ALL_NODES = "/descendant::node()[not($running)]";
 
   /**
    * Matches the parts of a path that can cause a nested loop over the nodes. These are predicates,
@@ -177,12 +177,12 @@ public final class XmlPath {
     if (needsGuards) {
       expression = compileCancellable(path);
     }
-    if (nodes > EASY_NODES) {
+    if (nodes > MAX_UNGUARDED_INDEX_NODES) {
       expression = withIndexing(path, needsGuards, type, expression);
     }
     cancellation = context.cancellation();
     Document parsed = parse(document.toString());
-    if (loopCount > 0 && (long) nodes * document.length > MAX_NESTED_TEXT) {
+    if (loopCount > 0 && (long) nodes * document.length > MAX_TOTAL_ELEMENT_TEXT_LENGTH) {
       checkNestedText(parsed);
     }
     try {
@@ -194,7 +194,7 @@ public final class XmlPath {
           throw refusal;
         }
       }
-      throw invalid("XPath '" + path + "' cannot be evaluated", e);
+      throw semanticError("XPath '" + path + "' cannot be evaluated", e);
     } catch (StackOverflowError e) {
       throw new NyalaException(
           ErrorCode.BATCH_TOO_LARGE,
@@ -232,11 +232,11 @@ public final class XmlPath {
       }
       node = node.getNextSibling();
     }
-    if (total > MAX_NESTED_TEXT) {
+    if (total > MAX_TOTAL_ELEMENT_TEXT_LENGTH) {
       throw new NyalaException(
           ErrorCode.BATCH_TOO_LARGE,
           "The elements of an XML text hold more than "
-              + MAX_NESTED_TEXT
+              + MAX_TOTAL_ELEMENT_TEXT_LENGTH
               + " characters, counting a text once for each element around it. Split it into"
               + " smaller texts first");
     }
@@ -285,7 +285,7 @@ public final class XmlPath {
       form = "%s | (%s)";
     }
     try {
-      return compile(form.formatted(INDEXING, text), path, true);
+      return compile(form.formatted(VISIT_ALL_NODES, text), path, true);
     } catch (NyalaException e) {
       return plain;
     }
@@ -330,7 +330,7 @@ public final class XmlPath {
       lastPath.set(copy, 0, copy.length);
       compiled = null;
       guarded = null;
-      String text = checkedText(path);
+      String text = validatePath(path);
       current = compile(text, path, false);
       loopCount = (int) LOOP.matcher(text).results().filter(loop -> loop.group(1) == null).count();
       rewritten = XmlPathRewriter.rewrite(text);
@@ -339,7 +339,7 @@ public final class XmlPath {
     return current;
   }
 
-  private static String checkedText(ByteRange path) {
+  private static String validatePath(ByteRange path) {
     if (path.length > MAX_PATH_LENGTH) {
       throw new NyalaException(
           ErrorCode.SEMANTIC_ERROR,
@@ -373,7 +373,7 @@ public final class XmlPath {
           });
       return factory.newXPath().compile(text);
     } catch (XPathExpressionException | XPathFactoryConfigurationException e) {
-      throw invalid(
+      throw semanticError(
           withGuards
               ? "XPath '"
                   + path
@@ -395,19 +395,19 @@ public final class XmlPath {
         factory.setFeature("http://apache.org/xml/features/dom/defer-node-expansion", false);
         factory.setExpandEntityReferences(false);
         parser = factory.newDocumentBuilder();
-        parser.setErrorHandler(SILENT);
+        parser.setErrorHandler(THROWING_ERROR_HANDLER);
         builder = parser;
       }
       return parser.parse(new InputSource(cancellableReader(text)));
     } catch (SAXParseException e) {
-      throw invalid(
+      throw semanticError(
           "A text is not valid XML at line "
               + e.getLineNumber()
               + ", column "
               + e.getColumnNumber(),
           e);
     } catch (SAXException | IOException | ParserConfigurationException e) {
-      throw invalid("A text is not valid XML", e);
+      throw semanticError("A text is not valid XML", e);
     }
   }
 
@@ -427,7 +427,7 @@ public final class XmlPath {
     };
   }
 
-  private static NyalaException invalid(String message, Exception cause) {
+  private static NyalaException semanticError(String message, Exception cause) {
     return new NyalaException(ErrorCode.SEMANTIC_ERROR, message, cause);
   }
 }

@@ -82,9 +82,9 @@ final class XmlPathRewriter {
           "or", 1, "and", 1, "=", EQUALITY, "!=", EQUALITY, "<", ORDER, "<=", ORDER, ">", ORDER,
           ">=", ORDER);
   private static final Set<String> ARITHMETIC_OPERATORS = Set.of("+", "-", "*", "div", "mod");
-  private static final Set<String> BEFORE_STEP = Set.of("/", "//", "::", "@", "|", "$");
-  private static final Set<String> CLOSING = Set.of(")", "]", ",", "");
-  private static final Set<String> SEARCHES =
+  private static final Set<String> TOKENS_BEFORE_STEP = Set.of("/", "//", "::", "@", "|", "$");
+  private static final Set<String> OPERAND_TERMINATORS = Set.of(")", "]", ",", "");
+  private static final Set<String> SEARCH_FUNCTIONS =
       Set.of("contains", "substring-before", "substring-after", "translate");
   private static final Set<String> NODE_FUNCTIONS =
       Set.of("node", "text", "comment", "processing-instruction", "id", "current");
@@ -172,8 +172,8 @@ final class XmlPathRewriter {
       String arguments = left.text() + "," + right.text() + ",'" + operator + "'";
       return new Operand(XmlPathFunctions.call("compare", arguments), Kind.OTHER);
     }
-    String first = level == ORDER ? convertOnce(left, right) : left.text();
-    String second = level == ORDER ? convertOnce(right, left) : right.text();
+    String first = level == ORDER ? wrapInNumberIfRepeated(left, right) : left.text();
+    String second = level == ORDER ? wrapInNumberIfRepeated(right, left) : right.text();
     return new Operand(first + " " + operator + " " + second, Kind.OTHER);
   }
 
@@ -181,7 +181,7 @@ final class XmlPathRewriter {
    * Wraps a string operand in {@code number()} if it is compared with a node set. The JDK would
    * otherwise repeat the conversion for each node.
    */
-  private String convertOnce(Operand operand, Operand other) {
+  private String wrapInNumberIfRepeated(Operand operand, Operand other) {
     boolean isShort =
         isLiteral(operand.text()) && operand.text().length() <= MAX_SHORT_LITERAL_LENGTH;
     if (operand.kind() != Kind.TEXT || other.kind() != Kind.NODES || isShort) {
@@ -207,13 +207,13 @@ final class XmlPathRewriter {
     boolean expectsStep = true;
     boolean union = false;
     int signs = text.length();
-    while (!CLOSING.contains(peek()) && !isOperator(peek(), expectsStep)) {
+    while (!OPERAND_TERMINATORS.contains(peek()) && !isOperator(peek(), expectsStep)) {
       boolean first = position == start;
       String token = take();
       Operand piece = parseToken(token);
       text.append(expectsStep ? "" : " ").append(piece.text());
       kind = first ? piece.kind() : Kind.NODES;
-      expectsStep = BEFORE_STEP.contains(token);
+      expectsStep = TOKENS_BEFORE_STEP.contains(token);
       union |= token.equals("|");
     }
     if (union) {
@@ -252,7 +252,7 @@ final class XmlPathRewriter {
     if (token.charAt(0) == '.' || Character.isDigit(token.charAt(0))) {
       return new Operand(token, Kind.OTHER);
     }
-    return peek().equals("(") && !BEFORE_STEP.contains(token)
+    return peek().equals("(") && !TOKENS_BEFORE_STEP.contains(token)
         ? call(token)
         : new Operand(token, Kind.NODES);
   }
@@ -276,7 +276,7 @@ final class XmlPathRewriter {
       searchesTexts = true;
       return new Operand("id('')", kind);
     }
-    if (SEARCHES.contains(name) && arguments.size() > 1) {
+    if (SEARCH_FUNCTIONS.contains(name) && arguments.size() > 1) {
       String part = arguments.get(1);
       boolean literal = isLiteral(part);
       if (!literal || part.length() > MAX_SHORT_LITERAL_LENGTH) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BacktrackingPattern {
   /** Expressions up to this length compile in a fraction of a second, whatever they contain. */
-  private static final int SHORT_LENGTH = 65_536;
+  private static final int MAX_SHORT_LENGTH = 65_536;
 
   /**
    * Maximum length of an expression; no statement can hold a longer literal. Compilation cannot be
@@ -56,7 +56,7 @@ final class BacktrackingPattern {
    * checks of {@link GuardedText}. An expression that is too slow for this many positions always
    * gets checkpoints.
    */
-  private static final int MIN_POSITIONS = 256;
+  private static final int MIN_START_POSITIONS = 256;
 
   /**
    * Maximum number of consecutive combining marks in a text if the expression has the flag {@code
@@ -72,7 +72,7 @@ final class BacktrackingPattern {
   /**
    * Length of the longest text that needs no checkpoints; negative if every text needs checkpoints.
    */
-  private final long maxPlainLength;
+  private final long maxTextLengthWithoutCheckpoints;
 
   private @Nullable Pattern withCheckpoints;
 
@@ -90,7 +90,7 @@ final class BacktrackingPattern {
     CheckpointWriter.Estimate estimate = estimate(source);
     this.normalizes = estimate.normalizes();
     double positions = MAX_STEPS_WITHOUT_READ / estimate.steps();
-    this.maxPlainLength = positions >= MIN_POSITIONS ? (long) positions : -1;
+    this.maxTextLengthWithoutCheckpoints = positions >= MIN_START_POSITIONS ? (long) positions : -1;
   }
 
   String source() {
@@ -98,11 +98,11 @@ final class BacktrackingPattern {
   }
 
   /**
-   * Returns whether the expression is longer than {@link #SHORT_LENGTH}. Compiling such an
+   * Returns whether the expression is longer than {@link #MAX_SHORT_LENGTH}. Compiling such an
    * expression can be slow, so it should be compiled only by this class, which limits the work.
    */
   boolean isLong() {
-    return source.length() > SHORT_LENGTH;
+    return source.length() > MAX_SHORT_LENGTH;
   }
 
   int groupCount() {
@@ -113,7 +113,7 @@ final class BacktrackingPattern {
     if (normalizes) {
       checkCombiningMarks(text.toString());
     }
-    if (text.toString().length() <= maxPlainLength) {
+    if (text.toString().length() <= maxTextLengthWithoutCheckpoints) {
       return plain.matcher(text);
     }
     Pattern pattern = withCheckpoints;
@@ -123,7 +123,7 @@ final class BacktrackingPattern {
       } catch (PatternSyntaxException | StackOverflowError e) {
         // The original expression is valid, so a PatternSyntaxException here means that Pattern ran
         // out of stack, which it reports as a syntax error.
-        throw tooComplex(e);
+        throw tooComplexError(e);
       }
       withCheckpoints = pattern;
     }
@@ -151,7 +151,7 @@ final class BacktrackingPattern {
     try {
       return CheckpointWriter.estimate(expression);
     } catch (StackOverflowError e) {
-      throw tooComplex(e);
+      throw tooComplexError(e);
     }
   }
 
@@ -182,7 +182,7 @@ final class BacktrackingPattern {
     }
   }
 
-  private static NyalaException tooComplex(Throwable cause) {
+  private static NyalaException tooComplexError(Throwable cause) {
     return new NyalaException(
         ErrorCode.SEMANTIC_ERROR,
         "A regular expression has so many groups and repetitions that it exceeds the maximum"

@@ -82,7 +82,7 @@ final class CheckpointWriter {
   private int maxDepth;
   private int lookbehinds;
   private int groupCount;
-  private boolean hasOuterChoice;
+  private boolean hasTopLevelAlternation;
   private boolean ignoresWhitespace;
   private boolean unixLines;
   private boolean normalizes;
@@ -111,7 +111,7 @@ final class CheckpointWriter {
     CheckpointWriter writer = new CheckpointWriter(expression, target);
     var unused = writer.readAlternatives();
     target.append(writer.source, writer.copiedLength, writer.source.length());
-    return writer.hasOuterChoice ? CHECKPOINT + "(?-x)" + target : target.toString();
+    return writer.hasTopLevelAlternation ? CHECKPOINT + "(?-x)" + target : target.toString();
   }
 
   /** Replaces {@code \Q...\E} with escapes. Java does so before it parses anything else. */
@@ -216,7 +216,7 @@ final class CheckpointWriter {
   private Part readAlternatives() {
     Part all = readSequence();
     while (accept('|')) {
-      hasOuterChoice |= depth == 0;
+      hasTopLevelAlternation |= depth == 0;
       all = all.or(readSequence());
     }
     return all;

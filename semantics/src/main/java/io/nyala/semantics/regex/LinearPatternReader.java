@@ -44,7 +44,7 @@ final class LinearPatternReader {
   private long size;
 
   /** Whether the expression contains a {@code |} outside of all groups. */
-  private boolean hasOuterChoice;
+  private boolean hasTopLevelAlternation;
 
   private boolean ascii;
   private boolean hasLineEndAnchor;
@@ -102,7 +102,7 @@ final class LinearPatternReader {
     boolean empty = readSequence();
     while (accept("|")) {
       target.append('|');
-      hasOuterChoice |= depth == 0;
+      hasTopLevelAlternation |= depth == 0;
       empty |= readSequence();
     }
     return empty;
@@ -200,7 +200,7 @@ final class LinearPatternReader {
     target.append("\\z");
     // Groups are exact only if this anchor ends the whole expression. Otherwise RE2/J, when it
     // locates groups, could mistake the end of the match for the end of the text.
-    hasExactGroups &= position == source.length() && !hasOuterChoice;
+    hasExactGroups &= position == source.length() && !hasTopLevelAlternation;
     return true;
   }
 

@@ -89,10 +89,10 @@ public final class TypeCoercion {
    */
   public static Optional<DataType> branchType(
       List<DataType> types, List<? extends @Nullable Object> constants) {
-    return commonType(fitConstants(types, constants));
+    return commonType(narrowIntegerConstants(types, constants));
   }
 
-  private static List<DataType> fitConstants(
+  private static List<DataType> narrowIntegerConstants(
       List<DataType> types, List<? extends @Nullable Object> constants) {
     List<DataType> fitted = new ArrayList<>(types);
     boolean decimal = false;
@@ -132,13 +132,13 @@ public final class TypeCoercion {
       return Optional.of(numericType(a, b));
     }
     if (a.isCharacter() && b.isCharacter()) {
-      return Optional.of(characterType(a, b));
+      return Optional.of(commonCharacterType(a, b));
     }
     if (isDateOrTime(a) && isDateOrTime(b)) {
       boolean instant = isInstant(a) || isInstant(b);
       return Optional.of(instant ? DataType.TIMESTAMPLOCALTZ : DataType.TIMESTAMP);
     }
-    return nestedType(a, b);
+    return commonNestedType(a, b);
   }
 
   /**
@@ -146,7 +146,7 @@ public final class TypeCoercion {
    * types. Returns empty if the types differ in kind or in their number of children. A struct gets
    * the field names of {@code a}.
    */
-  private static Optional<DataType> nestedType(DataType a, DataType b) {
+  private static Optional<DataType> commonNestedType(DataType a, DataType b) {
     List<DataType> left = a.children();
     List<DataType> right = b.children();
     if (!a.isNested() || a.kind() != b.kind() || left.size() != right.size()) {
@@ -180,7 +180,7 @@ public final class TypeCoercion {
     return a.kind().compareTo(b.kind()) >= 0 ? a : b;
   }
 
-  private static DataType characterType(DataType a, DataType b) {
+  private static DataType commonCharacterType(DataType a, DataType b) {
     if (a instanceof CharType x && b instanceof CharType y) {
       return x.length() >= y.length() ? x : y;
     }

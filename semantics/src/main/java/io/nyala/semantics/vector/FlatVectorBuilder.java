@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * BytesBuilder#GROUP_LIMIT} bytes.
  */
 public final class FlatVectorBuilder {
-  private static final FlatVectorBuilder[] NONE = {};
+  private static final FlatVectorBuilder[] NO_CHILDREN = {};
 
   /** Initial capacity of a growing builder. */
   private static final int INITIAL_CAPACITY = 16;
@@ -82,7 +82,7 @@ public final class FlatVectorBuilder {
     this.growth = growth;
     this.kind = type.physical();
     List<DataType> parts = type.children();
-    children = parts.isEmpty() ? NONE : new FlatVectorBuilder[parts.size()];
+    children = parts.isEmpty() ? NO_CHILDREN : new FlatVectorBuilder[parts.size()];
     for (int i = 0; i < children.length; i++) {
       int positions = kind == PhysicalKind.STRUCT ? size : 0;
       children[i] = new FlatVectorBuilder(parts.get(i), positions, growth);

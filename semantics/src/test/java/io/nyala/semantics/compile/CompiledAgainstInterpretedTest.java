@@ -41,7 +41,7 @@ class CompiledAgainstInterpretedTest {
           Instant.parse("2024-05-06T07:08:09.123Z"), ZoneId.of("Europe/Berlin"), "u", 3);
 
   /** More than generated loops do between two looks at the cancellation. */
-  private static final int ROWS = RowProgram.UNCHECKED_ROWS + 20;
+  private static final int ROWS = RowProgram.ROWS_PER_CANCELLATION_CHECK + 20;
 
   private final ExpressionCompiler compiler = ExpressionCompiler.compiling();
 

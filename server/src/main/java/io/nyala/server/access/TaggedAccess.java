@@ -32,7 +32,7 @@ import java.util.function.Function;
 public record TaggedAccess(
     AccessControl policies, Function<TableName, Optional<TableSnapshot>> catalog)
     implements AccessControl {
-  private static final AccessAction WHOLE_TABLE_ACTION = AccessAction.SELECT;
+  private static final AccessAction WHOLE_TABLE_READ_ACTION = AccessAction.SELECT;
 
   /**
    * Returns the tags that apply to a request. For a column, these are the tags of the column and of
@@ -45,7 +45,7 @@ public record TaggedAccess(
     }
     if (request.object() instanceof TableObject table) {
       TableTags tags = tags(table.database(), table.table());
-      return request.action() == WHOLE_TABLE_ACTION ? tags.all() : tags.ofTable();
+      return request.action() == WHOLE_TABLE_READ_ACTION ? tags.all() : tags.ofTable();
     }
     return Set.of();
   }

@@ -106,13 +106,13 @@ public final class Coordinator implements AutoCloseable {
   /** The user name under which this service accesses HDFS. */
   private volatile String hdfsUser = "";
 
-  private volatile boolean hdfsSeesUsers;
+  private volatile boolean impersonatesHdfsUsers;
 
   /**
    * The table directories that users other than the service can read directly in HDFS, bypassing
    * the policies.
    */
-  private volatile List<String> readableDirectories = List.of();
+  private volatile List<String> exposedDirectories = List.of();
 
   private Coordinator(SiteConfiguration configuration) {
     this.configuration = configuration;
@@ -174,7 +174,7 @@ public final class Coordinator implements AutoCloseable {
                 name,
                 ServicePrincipal.parse(login.principal()).primary(),
                 FaultConfig.from(configuration)));
-    hdfsSeesUsers = storage.hdfs().isImpersonating();
+    impersonatesHdfsUsers = storage.hdfs().isImpersonating();
     Optional<HdfsAuditCopies> audit =
         storage
             .auditDirectory()
@@ -190,8 +190,7 @@ public final class Coordinator implements AutoCloseable {
     awaitPolicies(policies, startupTimeout);
     ExecutionServices execution =
         closeOnShutdown(ExecutionServices.open(configuration, login, keytab, startupTimeout));
-    WarehouseCheck.start(
-        configuration, storage, hdfsUser, exposed -> readableDirectories = exposed);
+    WarehouseCheck.start(configuration, storage, hdfsUser, exposed -> exposedDirectories = exposed);
 
     Owners owners = storage.catalog().metastore().owners();
     AccessControl accessControl = new OwnedAccess(policies.accessControl(), owners);
@@ -400,7 +399,7 @@ public final class Coordinator implements AutoCloseable {
         RIGHTS_CHECK_MILLIS,
         RIGHTS_CHECK_MILLIS,
         () -> operations.recheckRights(identities::withCurrentGroups));
-    String host = connectableHost(configuration.get(ProcessKeys.BIND_HOST));
+    String host = replaceWildcardHost(configuration.get(ProcessKeys.BIND_HOST));
     ports.numbers().forEach((name, port) -> endpoints.put(name, host + ":" + port));
     runPeriodically(
         "nyala-session-expiry",
@@ -427,7 +426,7 @@ public final class Coordinator implements AutoCloseable {
                 operations,
                 () -> status(policies, operations, sessions),
                 policies.logins()));
-    String host = connectableHost(configuration.get(ProcessKeys.BIND_HOST));
+    String host = replaceWildcardHost(configuration.get(ProcessKeys.BIND_HOST));
     endpoints.put("http", server.scheme() + "://" + host + ":" + server.port());
   }
 
@@ -441,13 +440,13 @@ public final class Coordinator implements AutoCloseable {
         "running",
         operations.all().stream().filter(operation -> !operation.state().isTerminal()).count());
     status.put(StatusServer.HDFS_USER, hdfsUser);
-    status.put(StatusServer.HDFS_SEES_USERS, hdfsSeesUsers);
+    status.put(StatusServer.HDFS_SEES_USERS, impersonatesHdfsUsers);
     status.putAll(policies.status());
-    status.put(StatusServer.READABLE_DIRECTORIES, readableDirectories);
+    status.put(StatusServer.READABLE_DIRECTORIES, exposedDirectories);
     return status;
   }
 
-  private static String connectableHost(String host) {
+  private static String replaceWildcardHost(String host) {
     return requireNonNull(host).equals("0.0.0.0") ? "localhost" : host;
   }
 

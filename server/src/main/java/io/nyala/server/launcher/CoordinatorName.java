@@ -26,7 +26,7 @@ final class CoordinatorName {
    */
   static String of(SiteConfiguration configuration) throws IOException {
     int port = configuration.get(CoordinatorKeys.THRIFT_PORT);
-    return uniqueHost(configuration.get(ProcessKeys.BIND_HOST))
+    return machineSpecificHost(configuration.get(ProcessKeys.BIND_HOST))
         + ":"
         + (port == 0 ? "process-" + ProcessHandle.current().pid() : port);
   }
@@ -37,7 +37,7 @@ final class CoordinatorName {
    * returned for them. The distinction matters because coordinators on several machines may share
    * one metastore.
    */
-  private static String uniqueHost(String bindHost) throws IOException {
+  private static String machineSpecificHost(String bindHost) throws IOException {
     InetAddress address = InetAddress.getByName(bindHost);
     return address.isAnyLocalAddress() || address.isLoopbackAddress() ? localHostName() : bindHost;
   }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
  * hive.server2.async.exec.async.compile} is set. Thread-safe.
  */
 final class Compilations implements AutoCloseable {
-  private static final long IDLE_SECONDS = 60;
+  private static final long THREAD_KEEP_ALIVE_SECONDS = 60;
 
   private final Duration handleDelay;
   private final ThreadPoolExecutor threads;
@@ -33,7 +33,7 @@ final class Compilations implements AutoCloseable {
    * For each session, the compilation that was still running when its operation handle was returned
    * to the client.
    */
-  private final Map<Session, CompletableFuture<?>> unfinished = new ConcurrentHashMap<>();
+  private final Map<Session, CompletableFuture<?>> runningCompilations = new ConcurrentHashMap<>();
 
   Compilations(OperationLimits limits) {
     this.handleDelay = limits.handleDelay();
@@ -41,7 +41,7 @@ final class Compilations implements AutoCloseable {
         new ThreadPoolExecutor(
             0,
             limits.running(),
-            IDLE_SECONDS,
+            THREAD_KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             DaemonThreads.numbered("nyala-compilation-", 1));
@@ -53,7 +53,7 @@ final class Compilations implements AutoCloseable {
    * QUERY does not wait. An interrupt ends the wait.
    */
   void awaitPrevious(Operation operation) {
-    CompletableFuture<?> previous = unfinished.get(operation.session());
+    CompletableFuture<?> previous = runningCompilations.get(operation.session());
     if (previous != null && !StatementOutline.isKill(operation.statement())) {
       boolean unused = await(previous, Long.MAX_VALUE);
     }
@@ -85,8 +85,9 @@ final class Compilations implements AutoCloseable {
       return;
     }
     operation.expectResultSet(returnsRows.get());
-    unfinished.put(operation.session(), compilation);
-    var unused = compilation.thenRun(() -> unfinished.remove(operation.session(), compilation));
+    runningCompilations.put(operation.session(), compilation);
+    var unused =
+        compilation.thenRun(() -> runningCompilations.remove(operation.session(), compilation));
   }
 
   private static Optional<Boolean> returnsRows(Session session, StatementRequest request) {

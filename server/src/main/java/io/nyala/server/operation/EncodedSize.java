@@ -19,7 +19,7 @@ import java.util.List;
  * counted once for each row, because the reply repeats it for each row.
  */
 final class EncodedSize {
-  private static final int MAX_FIXED_TYPE_TEXT_BYTES = 44;
+  private static final int MAX_SCALAR_TEXT_BYTES = 44;
 
   private final long fixedBytesPerRow;
   private final List<Vector> variableWidthColumns = new ArrayList<>();
@@ -48,7 +48,7 @@ final class EncodedSize {
               case SMALLINT -> 2;
               case INT -> 4;
               case BIGINT, FLOAT, DOUBLE -> 8;
-              default -> MAX_FIXED_TYPE_TEXT_BYTES;
+              default -> MAX_SCALAR_TEXT_BYTES;
             };
       }
     }
@@ -72,13 +72,13 @@ final class EncodedSize {
    */
   private static long encodedBytes(DataType type, VectorView view, int position) {
     if (view.isNull(position)) {
-      return MAX_FIXED_TYPE_TEXT_BYTES;
+      return MAX_SCALAR_TEXT_BYTES;
     }
     if (view.flat() instanceof BytesVector bytes) {
       return bytes.lengths()[view.index(position)] + 4L;
     }
     List<DataType> parts = type.children();
-    long bytes = parts.isEmpty() ? MAX_FIXED_TYPE_TEXT_BYTES : 2;
+    long bytes = parts.isEmpty() ? MAX_SCALAR_TEXT_BYTES : 2;
     if (type.physical() == PhysicalKind.STRUCT) {
       for (int i = 0; i < parts.size(); i++) {
         bytes += type instanceof StructType struct ? struct.fields().get(i).name().length() + 4 : 0;

@@ -60,7 +60,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * that cannot be stopped. After this time the client gets an error, although the change may still
    * complete.
    */
-  private static final long CANCEL_ANSWER_MILLIS = 800;
+  private static final long UNSTOPPABLE_CHANGE_WAIT_MILLIS = 800;
 
   private final StatementExecutor executor;
   private final OperationLimits limits;
@@ -143,7 +143,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
                     return true;
                   });
     } catch (RuntimeException e) {
-      refuse(operation, ClientErrors.callError(e));
+      failBeforeStart(operation, ClientErrors.callError(e));
       return awaitHandle(operation, request);
     }
     if (request.async()) {
@@ -178,7 +178,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       threads.execute(() -> run(operation, compiled));
       operation.compilation().complete(Optional.empty());
     } catch (RejectedExecutionException e) {
-      refuse(
+      failBeforeStart(
           operation,
           new NyalaException(
               ErrorCode.QUEUE_FULL,
@@ -190,7 +190,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
               e));
     } catch (Throwable e) {
       NyalaException failure = ClientErrors.compilationError(operation.queryId(), e);
-      refuse(operation, operation.session().temporaryTables().withUserNames(failure));
+      failBeforeStart(operation, operation.session().temporaryTables().withUserNames(failure));
       if (e instanceof OutOfMemoryError fatal) {
         throw fatal;
       }
@@ -201,7 +201,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * Fails a statement that has not started to run, for example because it did not compile or the
    * queue is full.
    */
-  private void refuse(Operation operation, NyalaException failure) {
+  private void failBeforeStart(Operation operation, NyalaException failure) {
     try {
       operation.log().error(String.valueOf(failure.getMessage()));
       operation.shortenStatement();
@@ -480,11 +480,11 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   /** Keeps an ended operation until its client closes it, unless it is closed already. */
   private void retainUntilClosed(Operation operation) {
-    List<Operation> eldest = endedOperations.add(operation);
+    List<Operation> evicted = endedOperations.add(operation);
     if (!operations.containsKey(operation.id().guid())) {
       endedOperations.remove(operation);
     }
-    eldest.forEach(this::close);
+    evicted.forEach(this::close);
   }
 
   /**
@@ -577,14 +577,14 @@ public final class OperationService implements RunningQueries, AutoCloseable {
     }
     if (!operation.cancellation().cancel(reason)) {
       if (operation.cancellation().isChanging()) {
-        answerAfterDelay(operation, reason);
+        failAfterDelay(operation, reason);
       }
     } else if (operation.states().fail(reason)) {
       operation.spool().ifPresent(spool -> spool.fail(reason));
     }
   }
 
-  private void answerAfterDelay(Operation operation, NyalaException reason) {
+  private void failAfterDelay(Operation operation, NyalaException reason) {
     NyalaException unknown =
         new NyalaException(
             reason.code(),
@@ -594,7 +594,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
             reason);
     ScheduledFuture<?> answer =
         timer.schedule(
-            () -> operation.states().fail(unknown), CANCEL_ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+            () -> operation.states().fail(unknown),
+            UNSTOPPABLE_CHANGE_WAIT_MILLIS,
+            TimeUnit.MILLISECONDS);
     operation.onEnd(() -> answer.cancel(false));
   }
 

@@ -22,7 +22,7 @@ public final class CallSequence {
   private boolean hasIncreased;
 
   @GuardedBy("this")
-  private boolean ambiguous;
+  private boolean numbersAreUnreliable;
 
   /**
    * Records the sequence number of a received call.
@@ -35,7 +35,8 @@ public final class CallSequence {
     }
     if (lastNumber != 0) {
       hasIncreased |= number > lastNumber;
-      ambiguous |= number < lastNumber || (number == lastNumber && !method.equals(lastMethod));
+      numbersAreUnreliable |=
+          number < lastNumber || (number == lastNumber && !method.equals(lastMethod));
     }
     lastNumber = number;
     lastMethod = method;
@@ -43,6 +44,6 @@ public final class CallSequence {
 
   /** Returns whether a call that repeats the previous call's number is a retry of that call. */
   public synchronized boolean canIdentifyRetries() {
-    return hasIncreased && !ambiguous;
+    return hasIncreased && !numbersAreUnreliable;
   }
 }

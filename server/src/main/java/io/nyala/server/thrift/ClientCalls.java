@@ -163,17 +163,17 @@ final class ClientCalls implements TCLIService.Iface {
   }
 
   /** Sets the Thrift header of the client's next call, for clients that may retry calls. */
-  void setCurrentCall(TMessage begun) {
-    currentCall = begun;
+  void setCurrentCall(TMessage header) {
+    currentCall = header;
   }
 
   /**
    * Returns the sequence number of the current call, by which a retry of the call can be
    * recognized. Returns 0 if this client never retries or its sequence numbers are not reliable.
    */
-  private int retryNumber(Session session) {
-    TMessage begun = currentCall;
-    return begun == null || !session.calls().canIdentifyRetries() ? 0 : begun.seqid;
+  private int reliableSequenceNumber(Session session) {
+    TMessage header = currentCall;
+    return header == null || !session.calls().canIdentifyRetries() ? 0 : header.seqid;
   }
 
   /**
@@ -181,9 +181,9 @@ final class ClientCalls implements TCLIService.Iface {
    * recognized.
    */
   private void recordCall(Session session) {
-    TMessage begun = currentCall;
-    if (begun != null) {
-      session.calls().recordCall(begun.seqid, begun.name);
+    TMessage header = currentCall;
+    if (header != null) {
+      session.calls().recordCall(header.seqid, header.name);
     }
   }
 
@@ -341,7 +341,7 @@ final class ClientCalls implements TCLIService.Iface {
                           request.isSetConfOverlay() ? request.getConfOverlay() : Map.of(),
                           request.isRunAsync(),
                           Duration.ofSeconds(Math.max(0, request.getQueryTimeout())),
-                          request.isRunAsync() ? retryNumber(session) : 0));
+                          request.isRunAsync() ? reliableSequenceNumber(session) : 0));
               lastOperation = operation;
               response.setOperationHandle(Handles.operation(operation));
             }));
@@ -473,7 +473,7 @@ final class ClientCalls implements TCLIService.Iface {
                               fromStart,
                               maxRows,
                               operations.limits().pageBytes(),
-                              retryNumber(operation.session()))));
+                              reliableSequenceNumber(operation.session()))));
             }));
     return response;
   }

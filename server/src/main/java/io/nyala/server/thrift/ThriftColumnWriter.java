@@ -206,7 +206,7 @@ final class ThriftColumnWriter {
     for (int row = slice.from(); row < slice.to(); row++) {
       int i = position(ids, row);
       double value = nulls != null && nulls[i] ? 0 : values[i];
-      reply.putLong(Double.doubleToLongBits(narrow ? floatAsPrintedDouble(value) : value));
+      reply.putLong(Double.doubleToLongBits(narrow ? widenKeepingDecimalDigits(value) : value));
     }
   }
 
@@ -214,7 +214,7 @@ final class ThriftColumnWriter {
    * Widens a FLOAT to the double with the same decimal string, so that 0.1f becomes 0.1 instead of
    * 0.10000000149. Hive sends FLOAT values this way.
    */
-  private static double floatAsPrintedDouble(double value) {
+  private static double widenKeepingDecimalDigits(double value) {
     float narrow = (float) value;
     return narrow == Math.rint(narrow) ? narrow : Double.parseDouble(Float.toString(narrow));
   }

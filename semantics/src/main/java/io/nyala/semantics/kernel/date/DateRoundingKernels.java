@@ -69,7 +69,7 @@ public final class DateRoundingKernels {
 
   public static void tumblingWindow(
       TimestampHolder value, TimestampHolder size, TimestampHolder result) {
-    tumble(value, size, 0, 0, result);
+    floorToWindow(value, size, 0, 0, result);
   }
 
   /**
@@ -78,10 +78,10 @@ public final class DateRoundingKernels {
    */
   public static void tumblingWindow(
       TimestampHolder value, TimestampHolder size, TimestampHolder origin, TimestampHolder result) {
-    tumble(value, size, origin.seconds, origin.nanos, result);
+    floorToWindow(value, size, origin.seconds, origin.nanos, result);
   }
 
-  private static void tumble(
+  private static void floorToWindow(
       TimestampHolder value,
       TimestampHolder size,
       long originSeconds,

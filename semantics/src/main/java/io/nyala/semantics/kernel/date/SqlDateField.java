@@ -37,7 +37,7 @@ enum SqlDateField {
   TEXT("", "T|Z"),
   SEPARATOR("", "-|.|/|,|'|;|:| ");
 
-  private static final List<Keyword> WORDS =
+  private static final List<Keyword> KEYWORDS_LONGEST_FIRST =
       Arrays.stream(values())
           .flatMap(
               field ->
@@ -63,7 +63,7 @@ enum SqlDateField {
   record Keyword(SqlDateField field, String text) {
     /** Returns the longest keyword that begins at the given position; null if there is none. */
     static @org.jspecify.annotations.Nullable Keyword keywordAt(String pattern, int position) {
-      for (Keyword word : WORDS) {
+      for (Keyword word : KEYWORDS_LONGEST_FIRST) {
         if (pattern.regionMatches(true, position, word.text, 0, word.text.length())) {
           return word;
         }

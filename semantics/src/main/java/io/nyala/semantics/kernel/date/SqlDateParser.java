@@ -72,18 +72,18 @@ final class SqlDateParser {
       }
     }
     if (position < text.length()) {
-      throw mismatch();
+      throw mismatchError();
     }
     return buildDate().atTime(buildTime());
   }
 
-  private DateTimeException mismatch() {
+  private DateTimeException mismatchError() {
     return new DateTimeException("at character " + position);
   }
 
   private void expectText(String expected) {
     if (!text.regionMatches(true, position, expected, 0, expected.length())) {
-      throw mismatch();
+      throw mismatchError();
     }
     position += expected.length();
   }
@@ -97,7 +97,7 @@ final class SqlDateParser {
       position++;
     }
     if (position == start) {
-      throw mismatch();
+      throw mismatchError();
     }
   }
 
@@ -111,7 +111,7 @@ final class SqlDateParser {
         return;
       }
     }
-    throw mismatch();
+    throw mismatchError();
   }
 
   private void readAmPm(int length) {
@@ -137,7 +137,7 @@ final class SqlDateParser {
           default -> false;
         };
     if (count == 0 && !mayBeEmpty || allDigits && count < element.digits()) {
-      throw mismatch();
+      throw mismatchError();
     }
     values.put(
         element.field(),
@@ -195,7 +195,7 @@ final class SqlDateParser {
   private LocalTime buildTime() {
     if (value(SqlDateField.ZONE_HOUR, 0) > MAX_ZONE_HOUR
         || value(SqlDateField.ZONE_MINUTE, 0) > 59) {
-      throw mismatch();
+      throw mismatchError();
     }
     int nanos = value(SqlDateField.FRACTION, 0);
     if (values.containsKey(SqlDateField.SECOND_OF_DAY)) {
