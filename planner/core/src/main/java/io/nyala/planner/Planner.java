@@ -32,8 +32,7 @@ import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
- * Parses, analyses and plans statements. Immutable and thread-safe; each call runs on a thread of
- * its own with a deep stack while the caller waits, and ends early if the caller is interrupted.
+ * Parses, analyses and plans statements. Immutable and thread-safe. Each call runs on a separate thread with a large stack, while the caller waits. The call ends early if the caller is interrupted.
  *
  * <p>Callers first call {@link #parse}. For queries, INSERT, CREATE TABLE AS and EXPLAIN of these
  * statements they then call {@link #analyze}, for CREATE VIEW {@link #analyzeView}. The server
@@ -71,8 +70,7 @@ public final class Planner {
   /**
    * Resolves names, types and functions, checks access, and returns the relational tree.
    *
-   * @param statement a query, an INSERT, a CREATE TABLE AS, or an EXPLAIN of one of them, which
-   *     needs the same privileges; the path of an INSERT into a directory must be normalized
+   * @param statement a query, an INSERT, a CREATE TABLE AS, or an EXPLAIN of one of them. EXPLAIN needs the same privileges as the explained statement. For an INSERT into a directory, the path must be normalized.
    */
   public Analysis analyze(Statement statement, PlannerContext context) {
     return DeepStackExecutor.call(
@@ -175,7 +173,7 @@ public final class Planner {
    * definition to store.
    *
    * @throws io.nyala.spi.error.NyalaException ACCESS_DENIED also if a row filter or a mask applies
-   *     to the user on anything that the view reads
+   *     to the user on any table or view that the view reads
    */
   public MaterializedViewAnalysis analyzeMaterializedView(
       CreateMaterializedView statement, PlannerContext context) {

@@ -1,5 +1,5 @@
 /**
- * Entry point of the planner. {@link io.nyala.planner.Planner} parses a text, analyses and
+ * Entry point of the planner. {@link io.nyala.planner.Planner} parses SQL text, analyses and
  * authorizes the statement as a relational tree, and turns the tree into a distributed plan. Each
  * of these steps has a package of its own; only the entry point belongs here. Read {@link
  * io.nyala.planner.Planner} first.

@@ -161,20 +161,30 @@ public final class SecurityKeys {
           "Whether audit records also go to the logger nyala.audit, from where log4j2.xml can send"
               + " them elsewhere.");
 
-  /** The key of the working directory, which coordinators and the policy admin read. */
+  /**
+   * The working directory setting. Coordinators and the policy admin read it.
+   */
   public static final List<ConfigKey<?>> DIRECTORY = List.of(WORK_DIR);
 
-  /** Keys of the service's credentials, which coordinators and executors read. */
+  /**
+   * Settings for the service's credentials. Coordinators and executors read them.
+   */
   public static final List<ConfigKey<?>> SERVICE =
       List.of(KERBEROS_PRINCIPAL, KERBEROS_KEYTAB, DECISION_KEY_FILE);
 
-  /** Keys of Kerberos over HTTP, which coordinators and the policy admin read. */
+  /**
+   * Settings for Kerberos over HTTP. Coordinators and the policy admin read them.
+   */
   public static final List<ConfigKey<?>> HTTP = List.of(HTTP_PRINCIPAL, HTTP_KEYTAB, AUTH_TO_LOCAL);
 
-  /** Keys of the group lookup, which coordinators and the policy admin read. */
+  /**
+   * Settings for the group lookup. Coordinators and the policy admin read them.
+   */
   public static final List<ConfigKey<?>> GROUPS = List.of(GROUP_PROVIDER, GROUP_STATIC_MAPPING);
 
-  /** Keys of policy enforcement, which only coordinators read. */
+  /**
+   * Settings for policy enforcement. Only coordinators read them.
+   */
   public static final List<ConfigKey<?>> ENFORCEMENT =
       List.of(
           POLICY_ADMIN_URL,
@@ -183,10 +193,14 @@ public final class SecurityKeys {
           POLICY_MAX_STALENESS_MILLIS,
           POLICY_LOOKUP_TABLES);
 
-  /** Keys of the policy download that both coordinators and the policy admin read. */
+  /**
+   * Settings for the policy download. Coordinators and the policy admin read them.
+   */
   public static final List<ConfigKey<?>> POLICY = List.of(POLICY_SERVICE, POLICY_ADMIN_CLEARTEXT);
 
-  /** Keys of the audit log, which all processes read. */
+  /**
+   * Settings for the audit log. All processes read them.
+   */
   public static final List<ConfigKey<?>> AUDIT =
       List.of(AUDIT_QUEUE, AUDIT_FULL, AUDIT_FILE_BYTES, AUDIT_FILES, AUDIT_STATEMENTS, AUDIT_LOG);
 

@@ -173,9 +173,7 @@ final class ConstraintAnalyzer {
   }
 
   /**
-   * Adds the constraints to the rows, so that a row that violates one of them raises an error. The
-   * expression of the first column contains the check, because it is evaluated only for the rows
-   * that are written. A filter could be evaluated for other rows too, because the optimizer may
+   * Adds a projection that raises an error for each row that violates a constraint. The check is embedded in the expression of the first column, because that expression is evaluated only for the rows that are written. A filter could be evaluated for other rows too, because the optimizer may
    * move it below other conditions.
    *
    * <pre>

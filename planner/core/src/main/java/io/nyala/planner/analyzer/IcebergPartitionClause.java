@@ -24,9 +24,7 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * The PARTITION clause of an INSERT into an Iceberg table. The clause can name columns by whose
- * unchanged values the table is partitioned. A column with a value is left out of the source's
- * rows.
+ * The PARTITION clause of an INSERT into an Iceberg table. The clause can list only identity partition columns, which are partitioned without a transform. If the clause gives a value for a column, the source query omits that column.
  *
  * @param values the constants that the clause gives, by the name of their column
  * @param partition the values of all partition fields if the clause gives all of them, else empty
@@ -75,7 +73,9 @@ record IcebergPartitionClause(Map<String, Literal> values, List<Literal> partiti
             : List.of());
   }
 
-  /** Returns the columns of the table for which the source has values. */
+  /**
+   * Returns the table columns that the source query must supply: all except those with a value in the clause.
+   */
   List<Column> sourceColumns(TableSnapshot table) {
     return table.columns().stream().filter(column -> !values.containsKey(column.name())).toList();
   }

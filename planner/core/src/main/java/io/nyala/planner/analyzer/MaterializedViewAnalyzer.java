@@ -46,7 +46,7 @@ import org.apache.calcite.rex.RexNode;
  */
 final class MaterializedViewAnalyzer {
   /**
-   * The table parameters in which Hive records DISTRIBUTED ON and, below, SORTED ON. Each holds a
+   * The table parameter in which Hive records DISTRIBUTED ON. Like {@link #SORT_COLUMNS} for SORTED ON, it holds a
    * JSON array of column names.
    */
   private static final String DISTRIBUTE_COLUMNS = "materializedview.distribute.columns";
@@ -222,7 +222,8 @@ final class MaterializedViewAnalyzer {
           ErrorCode.SEMANTIC_ERROR,
           "The definition of the view " + view.name() + " is not a query");
     }
-    // Recording mode resolves names as CREATE VIEW does, so they never refer to temporary tables.
+    // A context that records a view's text resolves names as CREATE VIEW does, so the names never
+    // refer to temporary tables.
     return environment
         .recording(new TextReplacements(TextReplacements.Purpose.VIEW))
         .analyze(query.query(), null);

@@ -60,7 +60,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *         target [RIGHT] JOIN source                 or: Filter(WHERE) over the target
  * </pre>
  *
- * <p>The user needs UPDATE on the table, and no row filter or mask of it may apply to the user. As
+ * <p>The user needs UPDATE on the table, and none of the table's row filters or masks may apply to the user. As
  * in Hive, a statement that updates rows needs SELECT on all columns, because it writes them again.
  * Other statements need SELECT on the partition columns and on the columns to which they refer.
  */
@@ -165,7 +165,8 @@ final class RowChangeAnalyzer {
     List<RexNode> row = buildColumnValues(affected, operation, origins);
     List<Column> outputColumns = new ArrayList<>(columns);
     if (hasLineage) {
-      // an updated row keeps its id, and inherits the sequence number of the new commit
+      // An updated row keeps its Iceberg row id. Its sequence number is written as NULL, so that it
+      // inherits the number of the new commit.
       RexNode nullValue = calls.literal(null, DataType.BIGINT);
       row.add(
           update.isPresent()
@@ -235,7 +236,8 @@ final class RowChangeAnalyzer {
       RexNode condition = condition(scope, clause.condition());
       branches.addAll(List.of(condition, intLiteral(operation(clause))));
       if (clauses.size() > 1 && clause.equals(clauses.get(0))) {
-        // Hive's MergeRewriter applies the second clause only where the first condition is false
+        // As in Hive's MergeRewriter, the second WHEN MATCHED clause applies only if the first
+        // condition is false. If the condition is NULL, the row is kept unchanged.
         branches.add(environment.rexBuilder().makeCall(IS_NULL, condition));
         branches.add(intLiteral(KeyedWrite.KEEP));
       }
@@ -335,7 +337,7 @@ final class RowChangeAnalyzer {
     for (String part : List.of("writeid", "bucketid", "rowid")) {
       parts.add(call(".", scope.local(rowId), calls.literal(part, DataType.STRING)));
     }
-    // Hive's BucketCodec packs the number into bits 16 to 27
+    // Hive's BucketCodec packs the bucket number into bits 16 to 27 of bucketid.
     RexNode packed = parts.get(1);
     RexNode number = call("&", call("shiftright", packed, intLiteral(16)), intLiteral(0xfff));
     parts.add(

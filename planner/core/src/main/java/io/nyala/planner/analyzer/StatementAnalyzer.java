@@ -50,8 +50,7 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Analyses statements that read tables. Each statement is analysed twice, see {@link
- * AccessTracker}. Privileges are checked between the two passes, so this class never returns a tree
+ * Analyses statements that read tables. Each statement is analysed twice: the first pass finds the tables and columns that it uses, and the second builds the final tree (see {@link AccessTracker}). Privileges are checked between the two passes, so this class never returns a tree
  * for a statement that is not allowed. Immutable and thread-safe; needs a thread with a deep stack.
  */
 public final class StatementAnalyzer {
@@ -64,7 +63,7 @@ public final class StatementAnalyzer {
     this.functions = functions;
   }
 
-  /** Analyses a statement in the environment of one pass. */
+  /** Analyses a statement in the analysis context of one pass. */
   private interface Pass<T> {
     T analyze(AnalysisContext environment);
   }
@@ -222,7 +221,7 @@ public final class StatementAnalyzer {
 
   /**
    * Returns the labels of the result columns as Hive builds them: {@code alias.column} for the
-   * columns of {@code *}, and a number after repeated labels.
+   * columns of {@code *}, and a numeric suffix on repeated labels.
    */
   private static List<OutputColumn> labels(AnalyzedQuery query, AnalysisContext environment) {
     boolean qualified =
@@ -340,7 +339,9 @@ public final class StatementAnalyzer {
         "Invalid column reference '" + column.name() + "'");
   }
 
-  /** Returns the column names, with a number after repeated ones, as in the labels. */
+  /**
+   * Returns the query's column names. Repeated names get a numeric suffix, as result labels do.
+   */
   private static List<String> distinctNames(AnalyzedQuery query) {
     DistinctNames names = new DistinctNames();
     return query.fields().stream().map(field -> names.makeUnique(field.name())).toList();
@@ -429,7 +430,9 @@ public final class StatementAnalyzer {
       String text, AnalyzedQuery query, List<Column> columns, TableName view) {
     Set<String> distinct = new HashSet<>();
     if (!query.fields().stream().allMatch(field -> distinct.add(field.name()))) {
-      return text; // ambiguous names cannot be renamed; such columns are matched by position
+      // Duplicate column names cannot be referenced for renaming. The columns are then matched by
+      // position.
+      return text;
     }
     List<String> items = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {

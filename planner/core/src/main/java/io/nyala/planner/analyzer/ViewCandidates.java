@@ -126,7 +126,9 @@ final class ViewCandidates {
               new ViewCandidate(
                   view, found.scan(), found.query(), found.lossyFields(), access.get()));
     } catch (NyalaException e) {
-      return Optional.empty(); // the view's tables have changed, or are hidden from the user
+      // The view cannot be used, because its source tables have changed or the user may not read
+      // them.
+      return Optional.empty();
     }
   }
 
@@ -136,7 +138,9 @@ final class ViewCandidates {
             context, parser, functions, cluster, accesses, QueryAnalyzer::analyze));
   }
 
-  /** The scan of the view's table and the view's query, with the same fields. */
+  /**
+   * Two relational trees with the same fields: the scan of the materialized view's stored rows, and the view's defining query.
+   */
   private record ViewTrees(RelNode scan, RelNode query, Set<Integer> lossyFields) {}
 
   private static Optional<ViewTrees> analyzeView(TableSnapshot view, AnalysisContext environment) {

@@ -5,13 +5,13 @@
  *
  * <p>This package analyses whole statements. Read {@link
  * io.nyala.planner.analyzer.StatementAnalyzer} first. The parts of a statement have packages of
- * their own, each of which uses only those after it:
+ * their own, and each package depends only on the packages below it in this list:
  *
  * <ol>
  *   <li>{@code query}: the clauses of a query
  *   <li>{@code table}: the rows of a table or view that the user may see
  *   <li>{@code expression}: expressions and function calls
- *   <li>{@code scope}: the names that a text can refer to
+ *   <li>{@code scope}: the names that SQL text can refer to
  * </ol>
  */
 @NullMarked

@@ -87,7 +87,7 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user may know that the table exists. This check precedes the catalog lookup, so
+   * Checks that the user is permitted to learn whether the table exists. This check precedes the catalog lookup, so
    * that the error for a forbidden name does not depend on whether the table exists.
    */
   public void requireVisible(TableName name, ReadRights rights) {
@@ -103,7 +103,7 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user may know that the column exists. This check runs when a column is not
+   * Checks that the user is permitted to learn whether the column exists. This check runs when a column is not
    * found, so that the answer does not distinguish a forbidden column from a missing one.
    */
   public void requireVisibleColumn(TableUse use, String column) {
@@ -141,7 +141,8 @@ public final class AccessTracker {
 
   /** Returns whether an error message may reveal the name of a column to the user. */
   public boolean isVisible(TableUse use, String column) {
-    return use.rights() == ReadRights.POLICY // errors in policy texts go to the log only
+    // Errors in row filters and masks are only logged, so they can contain any name.
+    return use.rights() == ReadRights.POLICY
         || context
             .accessControl()
             .isVisible(
@@ -209,8 +210,7 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that no row filter and no mask of the table applies to the user, for an action that has
-   * no privilege of its own but reveals something about all rows.
+   * Checks that none of the table's row filters and masks applies to the user. Use it for actions that reveal something about all rows but have no privilege of their own.
    *
    * @param action describes the action in the error message, such as {@code read the names of files
    *     of [db.t]}
@@ -264,8 +264,7 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that no row filter and no mask applies to the creator of a view on anything that the
-   * view reads. The creator's filters and masks would not apply to other users who read through the
+   * Checks that the creator of a view has no row filter or mask on the tables that the view reads. The creator's filters and masks would not apply to other users who read through the
    * view.
    *
    * @throws NyalaException ACCESS_DENIED for the first table with a row filter or a mask on a
@@ -321,8 +320,7 @@ public final class AccessTracker {
   }
 
   /**
-   * Records that the plan is valid for this run only: the text of a policy contains the current
-   * time, or the statement reads another version of a table.
+   * Records that the plan must not be reused for a later run. This is needed if a row filter or mask uses the current time, or if the statement reads an earlier version of a table.
    */
   public void noteTime() {
     readsTime = true;
@@ -337,16 +335,16 @@ public final class AccessTracker {
   }
 
   /**
-   * Returns whether the text can have a different meaning for another user or in another session.
+   * Returns whether the analysed SQL can have a different meaning for another user or in another session.
    */
   public boolean readsSession() {
     return readsSession;
   }
 
   /**
-   * Returns the access that the table references need. The result is empty if the user lacks a
+   * Checks whether the user may read all registered tables without restrictions, and returns the granted access. The result is empty if the user lacks a
    * privilege or if a row filter or a mask of any of the tables applies to the user. This check is
-   * not audited, because the user has not asked for these tables yet.
+   * not audited, because it only tests whether a materialized view is usable.
    */
   public Optional<GrantedAccess> unrestrictedAccess() {
     Set<AccessRequest> requests = new LinkedHashSet<>();

@@ -18,9 +18,7 @@ import java.util.Set;
 
 /**
  * The privileges that a statement was granted and the row filters and masks that applied. They are
- * checked again while the result waits for the client. While the policies stay the same, a check
- * only compares the policy version, the groups and the time. Because policies can be limited in
- * time, the privileges are also checked again after a fixed interval. Thread-safe.
+ * checked again while the result waits for the client. A repeated check evaluates the policies only if the policy version or the user's groups have changed, or if a fixed interval has passed. The interval is needed because policies can have validity periods. Thread-safe.
  */
 public final class GrantedAccess {
   private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
@@ -36,16 +34,14 @@ public final class GrantedAccess {
   private volatile CheckResult lastCheck;
 
   /**
-   * The policy under which a table or view was read, and the columns that the statement requested
-   * of it.
+   * The row filter and masks that applied to a table or view, with the columns for which they were looked up.
    */
   record AppliedPolicy(TableName table, List<String> columns, TablePolicy policy) {}
 
   private record CheckResult(long policyVersion, Instant decidedAt, Set<String> groups) {}
 
   /**
-   * @param policyVersion the version of the policies before the first of these decisions, so that a
-   *     change in the meantime leads to a new check
+   * @param policyVersion the policy version that was read before the first decision was made; a policy change during the analysis thus causes a new check
    * @param repeatable whether a plan under these policies is also valid for later runs
    */
   GrantedAccess(
@@ -91,8 +87,7 @@ public final class GrantedAccess {
   }
 
   /**
-   * Returns whether the user sees a table differently from how it is stored, or may not read some
-   * of its columns. All columns are considered, not only those that the statement reads. This check
+   * Returns whether the user has a row filter or a mask on a table, or lacks SELECT on some of its columns. All columns are considered, not only those that the statement reads. This check
    * is not audited.
    */
   public boolean restricts(TableName table) {
@@ -118,7 +113,7 @@ public final class GrantedAccess {
   }
 
   /**
-   * Adds the access that a plan needs for the materialized views that it reads instead of tables.
+   * Adds the privileges on the materialized views that the optimizer chose to read instead of tables.
    * The privileges are checked once more, so that the audit log contains them.
    *
    * @throws NyalaException ACCESS_DENIED if a privilege was revoked in the meantime
@@ -182,11 +177,11 @@ public final class GrantedAccess {
   }
 
   /**
-   * Returns a copy that can be kept for later runs, see {@link #forNewRun}. The copy does not refer
+   * Returns a copy that can be cached with the plan for later runs, see {@link #forNewRun}. The copy does not refer
    * to the statement's access control, which may hold everything that the statement has read from
    * the catalog.
    *
-   * @param sharedAccessControl an access control that refers to no statement
+   * @param sharedAccessControl an access control that holds no state of any statement
    */
   public GrantedAccess detachedCopy(AccessControl sharedAccessControl) {
     return new GrantedAccess(
@@ -232,7 +227,8 @@ public final class GrantedAccess {
       Optional<GrantedAccess> renewedAccess =
           allowed ? view.forNewRun(current, newContext, now) : Optional.empty();
       if (renewedAccess.isEmpty()) {
-        // The statement is analysed again; the user may still read the view's tables.
+        // The materialized view is not usable any more. The statement must be analysed again,
+        // because the user may still be permitted to read the view's source tables.
         return Optional.empty();
       }
       views.add(renewedAccess.get());

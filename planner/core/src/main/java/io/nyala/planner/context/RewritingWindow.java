@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Decides whether queries may read a materialized view although its tables have changed since it
- * was built. The limit is the age of the view's rows. Zero means that changes are not tolerated, a
- * negative value allows any age.
+ * was built. The "rewriting window" is the maximum age of such outdated rows. Zero means that an outdated view is never read. A negative value allows any age.
  */
 public final class RewritingWindow {
   /** The table property that overrides the session's setting. */
@@ -21,7 +20,9 @@ public final class RewritingWindow {
 
   private RewritingWindow() {}
 
-  /** Returns the limit that the view itself declares. */
+  /**
+   * Returns the rewriting window in the view's table properties; empty if it has none.
+   */
   public static Optional<Duration> of(TableSnapshot view) {
     return Optional.ofNullable(view.parameters().get(WINDOW_PROPERTY))
         .flatMap(RewritingWindow::parse);
@@ -30,7 +31,7 @@ public final class RewritingWindow {
   /**
    * Returns whether queries may read the view now.
    *
-   * @param tolerance the limit for views that declare none
+   * @param tolerance the rewriting window to use if the view does not declare one
    */
   public static boolean isCurrent(TableSnapshot view, CatalogSnapshot catalog, Duration tolerance) {
     return catalog.isCurrent(view, of(view).orElse(tolerance));

@@ -23,15 +23,14 @@ public interface UserFunctionCatalog {
   Optional<UserFunction> library(String name);
 
   /**
-   * Returns a permanent function. Its jars are pinned, so that they stay the same throughout the
-   * statement. The caller has already checked access.
+   * Returns a permanent function. The whole statement uses the same version of the function's jars. The caller must check access first.
    *
    * @throws io.nyala.spi.error.NyalaException USER_FUNCTION_FAILED if a jar cannot be read
    */
   Optional<UserFunction> permanent(String database, String name);
 
   /**
-   * Returns the kind of function that its class implements. The first call for a function in a
+   * Returns whether the function's Java class implements a scalar, an aggregate or a table function. The first call for a function in a
    * statement sends a request to the UDF worker process.
    */
   UserFunctionKind kind(UserFunction function);
@@ -42,7 +41,7 @@ public interface UserFunctionCatalog {
    *
    * @param kind for an aggregate function, specifies whether it is called with DISTINCT; irrelevant
    *     for other functions
-   * @param arguments literals, and column references, of which only the type matters
+   * @param arguments a literal for each constant argument, and a column reference of the right type for each other argument
    */
   Signature describe(UserFunction function, UserFunctionKind kind, List<Expression> arguments);
 }

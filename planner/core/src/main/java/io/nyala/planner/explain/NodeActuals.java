@@ -9,10 +9,9 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * The measured figures of one plan node, summed over all its tasks.
+ * The run-time metrics of one plan node, summed over all its tasks.
  *
- * @param figures the measured values; a missing figure is 0, but a missing row count means that it
- *     is unknown
+ * @param figures the measured values; a missing row count is unknown, and any other missing metric is 0
  */
 public record NodeActuals(Map<Figure, Long> figures) {
   private enum Unit {
@@ -21,7 +20,9 @@ public record NodeActuals(Map<Figure, Long> figures) {
     BYTES
   }
 
-  /** The measured figures, in the order in which they are printed. */
+  /**
+   * The run-time metrics, in the order in which they are printed.
+   */
   public enum Figure {
     ROWS("rows", "rows", Unit.COUNT),
     BATCHES("batches", "batches", Unit.COUNT),
@@ -29,7 +30,9 @@ public record NodeActuals(Map<Figure, Long> figures) {
     CPU("cpu", "cpuNanos", Unit.NANOS),
     /** Elapsed time on worker threads. */
     WALL("wall", "wallNanos", Unit.NANOS),
-    /** Time in which the node's pipelines were blocked by the node. */
+    /**
+     * Time that the node's pipelines spent waiting because this node was blocked.
+     */
     BLOCKED("waited for", "blockedNanos", Unit.NANOS),
     /** Peak of the reserved memory. */
     MEMORY("memory", "memoryBytes", Unit.BYTES),
@@ -39,8 +42,7 @@ public record NodeActuals(Map<Figure, Long> figures) {
     /** Splits that an executor took over from a slower executor (work stealing). */
     SPLITS_TAKEN_OVER("splits taken over", "splitsTakenOver", Unit.COUNT),
     /**
-     * Rows with frequent keys (data skew) that were joined on other executors than the one to which
-     * their key belongs.
+     * Rows with frequent join keys (data skew) that were spread over several executors instead of being routed by the hash of their key.
      */
     SPREAD_ROWS("rows of frequent keys", "spreadRows", Unit.COUNT),
     /** Rows that the first phase of an aggregation passed on without grouping them. */

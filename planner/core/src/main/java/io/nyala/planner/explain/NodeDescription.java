@@ -34,7 +34,7 @@ final class NodeDescription {
   }
 
   /**
-   * Returns the number under which a fragment is shown; null for a fragment that is not shown. The
+   * Returns the number that EXPLAIN prints for a fragment; null for a fragment that is not shown. The
    * numbers have no gaps.
    */
   @Nullable Integer displayNumber(PlanFragment fragment) {
@@ -55,7 +55,7 @@ final class NodeDescription {
   }
 
   /**
-   * Describes a scan that a policy protects. EXPLAIN prints this line instead of the operators that
+   * Describes a scan with a row filter or masks. EXPLAIN prints this line instead of the operators that
    * implement the scan and the policy.
    */
   static String describeProtectedScan(ProtectedScanDescription scan) {

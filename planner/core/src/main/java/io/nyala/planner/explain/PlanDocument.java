@@ -34,10 +34,10 @@ public final class PlanDocument {
   }
 
   /**
-   * Prints a plan with the measured figures of a run. Operators then have a member {@code "actual":
+   * Prints a plan with the run-time metrics. Operators then have a member {@code "actual":
    * {"rows": …, "cpuNanos": …}}.
    *
-   * @param actuals measured figures by node id; nodes without figures are printed without them
+   * @param actuals metrics by node id; nodes without metrics are printed without them
    */
   public static String print(PlannedQuery query, Map<Integer, NodeActuals> actuals) {
     return JsonWriter.write(new PlanDocument(query, actuals).planToJson());

@@ -14,8 +14,7 @@ import java.util.Set;
 /**
  * Prints the texts of EXPLAIN. {@code LOGICAL} is the optimised relational tree. {@code PHYSICAL}
  * is a single tree of operators that continues through all exchanges. {@code FRAGMENTS} has a tree
- * per fragment, with placement and routing. A scan that a policy protects is a single line that
- * shows whether a row filter or masks apply, without their content. Fragments that only evaluate a
+ * per fragment, with placement and routing. A protected scan is printed as a single line. The line shows whether a row filter or masks apply, but not their expressions. Fragments that only evaluate a
  * row filter or mask are left out, and the others are numbered without gaps.
  */
 public final class PlanPrinter {
@@ -44,9 +43,9 @@ public final class PlanPrinter {
   }
 
   /**
-   * Returns the text with the measured figures of a run.
+   * Returns the text of the plan with run-time metrics.
    *
-   * @param actuals measured figures by node id; nodes without figures are printed without them
+   * @param actuals metrics by node id; nodes without metrics are printed without them
    */
   public static String print(PlannedQuery query, Level level, Map<Integer, NodeActuals> actuals) {
     PlanPrinter printer = new PlanPrinter(query, actuals);

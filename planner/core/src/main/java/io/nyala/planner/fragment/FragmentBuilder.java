@@ -14,8 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Numbers plan nodes and splits the plan into fragments. A fragment stays unfinished while nodes
- * are added on top of its {@link PhysicalRel}. An exchange finishes it. Producers are finished
+ * Numbers plan nodes and splits the plan into fragments. A fragment is a part of the plan that runs without exchanging rows. It is "unfinished" while nodes are added on top of its {@link PhysicalRel}. Adding an exchange finishes it. Producers are finished
  * before their consumers.
  */
 public final class FragmentBuilder {
@@ -53,7 +52,7 @@ public final class FragmentBuilder {
   }
 
   /**
-   * Marks the beginning of a protected scan. All fragments that are finished before {@link
+   * Marks the beginning of a protected scan: a table scan together with its row filter and masks. All fragments that are finished before {@link
    * #endProtectedScan} belong to the scan's policy and are hidden from EXPLAIN.
    */
   public void beginProtectedScan() {
@@ -102,12 +101,14 @@ public final class FragmentBuilder {
     return exchangeSource(input, List.of(fragment), List.of(), consumer);
   }
 
-  /** Sends the rows of each bucket to the same task, for writers. */
+  /** Sends the rows of each bucket to the same task. Used for writing bucketed tables. */
   public PhysicalRel partitionByBucket(PhysicalRel input, List<Integer> columns, int buckets) {
     return partitionByBucket(input, columns, buckets, new Placement.Hashed(List.of()));
   }
 
-  /** Sends rows to the tasks that scan the same buckets. */
+  /**
+   * Sends each row to the task that scans the bucket with the same number in another table. Used for bucketed joins.
+   */
   public PhysicalRel sendToBucketScans(PhysicalRel input, List<Integer> columns, int buckets) {
     return partitionByBucket(
         input, columns, buckets, new Placement.Bucketed(Placement.keys(columns), buckets));

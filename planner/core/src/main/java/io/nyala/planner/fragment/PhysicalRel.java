@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A plan node on top of an unfinished fragment. Its columns are the fields of the relational node
+ * The top node of a plan fragment that is still being built. Its columns are the fields of the relational node
  * that it computes, in the same order.
  *
- * @param types the types of the node's columns. They are kept here because the node builds this
- *     list anew at each call
+ * @param types the types of the node's columns. They are cached here because {@link PlanNode#outputTypes} builds a new list at each call.
  */
 public record PhysicalRel(
     PlanNode node, Placement placement, RelEstimate estimate, List<DataType> types) {
@@ -29,9 +28,7 @@ public record PhysicalRel(
   }
 
   /**
-   * Returns the same rows in a placement that puts rows with equal values in the columns into the
-   * same task. The result is empty if that placement would require an exchange. No exchange is
-   * needed if the rows are already placed like that or if the scans below can be read by bucket.
+   * Tries to bring rows with equal values in {@code columns} into the same task without an exchange. This succeeds if the rows are already distributed that way, or if the scans below can be read by bucket. Returns empty otherwise.
    */
   public Optional<PhysicalRel> colocatedWithoutExchange(List<Integer> columns) {
     if (placement.colocates(columns)) {

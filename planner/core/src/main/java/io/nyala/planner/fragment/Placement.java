@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Describes how the rows of an unfinished fragment are distributed over its tasks. Rows can be
+ * Describes how the rows of a plan fragment are distributed over its tasks. Rows can be
  * partitioned by an ordered list of keys. After an equi-join several columns hold the value of one
  * key, so each key is represented as a list of columns.
  */
@@ -29,7 +29,7 @@ public sealed interface Placement {
   Placement remapColumns(IntUnaryOperator position);
 
   /**
-   * Returns the same placement for rows in which some columns are equal.
+   * Returns this placement with additional columns in its keys. Each added column is known to equal a key column.
    *
    * @param pairs the equal columns; {@code other} does not belong to a key yet
    */
@@ -46,7 +46,9 @@ public sealed interface Placement {
     return placement.remapColumns(column -> -1);
   }
 
-  /** Returns one key for each column. */
+  /**
+   * Converts a list of columns to a list of keys, where each key has a single column.
+   */
   static List<List<Integer>> keys(List<Integer> columns) {
     return columns.stream().map(List::of).toList();
   }
@@ -75,7 +77,7 @@ public sealed interface Placement {
   }
 
   /**
-   * Rows are in the tasks that read their splits. If the table is bucketed, the planner can change
+   * Each row stays in the task that read it from the table. If the table is bucketed, the planner can change
    * this placement to {@link Bucketed}.
    *
    * @param keys the keys of the buckets; empty unless the table's files are known to follow the
@@ -107,7 +109,9 @@ public sealed interface Placement {
       return false;
     }
 
-    /** Returns the placement in which the same scans read each bucket in one task. */
+    /**
+     * Returns the placement that results if the scans read each bucket in a single task.
+     */
     public Bucketed bucketed() {
       return new Bucketed(keys, buckets);
     }
@@ -209,8 +213,7 @@ public sealed interface Placement {
   }
 
   /**
-   * Returns the keys with the new positions of their columns, or no keys if all columns of a key
-   * were dropped.
+   * Returns the keys with the new positions of their columns. If any key has lost all its columns, returns an empty list, because the partitioning is then unknown.
    */
   private static List<List<Integer>> remapColumns(
       List<List<Integer>> keys, IntUnaryOperator position) {

@@ -21,9 +21,8 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexVisitorImpl;
 
 /**
- * Determines the stored columns from which the values of a tree's columns come. Conditions, sort
- * keys and join keys are not origins. If the origin is unknown, a column is assumed to come from
- * everything below it, so the result never lacks an origin.
+ * Determines the origins of each output column of a relational tree: the table columns from which its values are derived. Conditions, sort
+ * keys and join keys are not origins. If the origin of a column cannot be determined, all input columns of its node are assumed to be origins. The result can thus have too many origins, but never too few.
  */
 public final class ColumnLineage {
   private ColumnLineage() {}
@@ -62,7 +61,7 @@ public final class ColumnLineage {
   /**
    * Returns the origins of a protected scan's columns.
    *
-   * @param stored the origins of the columns below; for a view, the columns of its tables
+   * @param stored the origins of the columns of the scan's inner tree; for a view, these are columns of its tables
    */
   private static List<Set<Origin>> scanOrigins(SecureScan scan, List<Set<Origin>> stored) {
     List<Set<Origin>> columns = new ArrayList<>();
@@ -144,7 +143,9 @@ public final class ColumnLineage {
             return null;
           }
 
-          /** The result of a correlated subquery can also come from the enclosing row. */
+          /**
+           * Adds the origins of a subquery's result. For a correlated subquery, they include all input columns of the enclosing query.
+           */
           @Override
           public Void visitSubQuery(RexSubQuery query) {
             of(query.rel).forEach(origins::addAll);

@@ -100,7 +100,9 @@ public final class HiveRexBuilder extends RexBuilder {
     };
   }
 
-  /** Returns milliseconds whose fraction holds the nanoseconds. */
+  /**
+   * Converts the value to milliseconds. Nanoseconds are kept as decimal places.
+   */
   private static BigDecimal toMilliseconds(TimestampValue value) {
     return BigDecimal.valueOf(value.seconds())
         .multiply(BigDecimal.valueOf(1_000))

@@ -9,7 +9,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.type.OperandTypes;
 
 /**
- * A scalar function or operator of the registry with its chosen overload. Calcite does not know
+ * A scalar function or operator of the function registry, resolved to one overload. Calcite does not know
  * what the function means, so none of Calcite's rules rewrites it. The operands of a call have
  * exactly the overload's parameter types. The result is nullable.
  *
@@ -27,7 +27,7 @@ public final class NyalaFunction extends SqlFunction {
   }
 
   /**
-   * @param origin the view or policy whose text contains the call, for errors of the call. Calls
+   * @param origin the view or policy whose text contains the call, used to redact errors of the call. Calls
    *     that differ only in their origin are equal
    */
   public NyalaFunction(ResolvedFunction function, String origin) {

@@ -15,8 +15,7 @@ import org.apache.calcite.rel.metadata.RelMetadataQuery;
 import org.apache.calcite.rel.metadata.UnboundMetadata;
 
 /**
- * Provides metadata about a tree to Calcite's own rules, except for the predicates that hold for
- * its rows. To derive predicates, Calcite would reason about comparisons by its own semantics. It
+ * Provides Calcite's default metadata to Calcite's rules, but disables the inference of predicates that hold for a node's rows. To derive predicates, Calcite would reason about comparisons by its own semantics. It
  * also fails on comparisons with NULL, which conditions can contain until constants are folded.
  */
 final class PlanMetadata implements RelMetadataProvider {

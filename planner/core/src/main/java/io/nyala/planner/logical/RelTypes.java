@@ -14,7 +14,7 @@ import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
- * Converts between our types and Calcite's. STRING is a VARCHAR of {@link
+ * Converts between Nyala's types and Calcite's. STRING is a VARCHAR of {@link
  * HiveTypeSystem#STRING_PRECISION}, BINARY a VARBINARY of the same precision, and FLOAT is REAL. No
  * other class maps types.
  */
@@ -76,7 +76,7 @@ public final class RelTypes {
         org.apache.calcite.sql.SqlCollation.IMPLICIT);
   }
 
-  /** Returns our type for a Calcite type, without its nullability. */
+  /** Returns Nyala's type for a Calcite type, without its nullability. */
   public static DataType toDataType(RelDataType type) {
     if (type instanceof NestedRelType nested) {
       return nested.dataType();

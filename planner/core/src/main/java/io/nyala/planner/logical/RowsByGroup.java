@@ -12,7 +12,7 @@ import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
- * Groups rows: the rows of each group are adjacent in the output. An additional BOOLEAN field at
+ * Reorders rows so that the rows of each group are adjacent. It does not aggregate them. An additional BOOLEAN field at
  * the end is true in the last row of each group.
  */
 public final class RowsByGroup extends SingleRel {

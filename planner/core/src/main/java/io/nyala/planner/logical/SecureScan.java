@@ -109,9 +109,7 @@ public final class SecureScan extends AbstractRelNode {
   }
 
   /**
-   * Returns the user's conditions that were pushed into the scan: conjuncts over unmasked output
-   * fields that are leakproof, which means that they cannot reveal a hidden row through an error or
-   * a side effect. Readers use them to skip partitions, buckets, stripes and rows. They are
+   * Returns the user's conjuncts that were pushed into the scan. They read only unmasked output fields and are leakproof: they cannot reveal a hidden row through an error or a side effect. The storage layer uses them to skip partitions, buckets, stripes and rows. They are
    * evaluated again above this node, so they never change the result.
    */
   public List<RexNode> pushed() {

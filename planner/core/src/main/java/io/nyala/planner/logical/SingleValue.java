@@ -5,15 +5,14 @@ import org.apache.calcite.sql.SqlOperatorBinding;
 import org.apache.calcite.sql.fun.SqlSingleValueAggFunction;
 
 /**
- * The check of a scalar subquery: returns the value of its only row, NULL if there is no row, and
- * fails if there are several. It extends Calcite's SINGLE_VALUE, so that Calcite's decorrelation
+ * The aggregate function that checks the row count of a scalar subquery. It returns the value of the only row, or NULL if there is no row. It fails if there are several rows. It extends Calcite's SINGLE_VALUE, so that Calcite's decorrelation
  * recognizes it.
  */
 public final class SingleValue extends SqlSingleValueAggFunction {
   private final String origin;
 
   /**
-   * @param origin the view or policy whose text contains the subquery, as for {@link NyalaFunction}
+   * @param origin the view or policy whose text contains the subquery, used to redact its error
    */
   public SingleValue(String origin) {
     super(null);

@@ -58,7 +58,9 @@ public final class Unnest extends SingleRel {
     return numbered;
   }
 
-  /** Returns the same node over an input whose fields have moved. */
+  /**
+   * Returns a copy of this node with another input, in which the collection is at position {@code newField}.
+   */
   public Unnest withInput(RelNode newInput, int newField) {
     return create(newInput, newField, keepsEmpty, numbered);
   }

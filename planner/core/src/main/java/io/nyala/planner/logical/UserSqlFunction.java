@@ -20,8 +20,7 @@ import org.apache.calcite.util.Util;
  * constant-folded and never pushed below a row filter, and only {@link UserFunctionCalls} computes
  * it.
  *
- * <p>An aggregate function is represented as the argument of MAX. It returns the group's result at
- * one row of the group and NULL at the others, see {@link
+ * <p>A user-defined aggregate {@code f(x)} is represented as {@code MAX(f(x))}. The inner call returns the group's result for one row of the group and NULL for the other rows; see {@link
  * io.nyala.planner.rule.function.UserAggregateExtraction}.
  */
 public final class UserSqlFunction extends SqlFunction {
@@ -32,7 +31,7 @@ public final class UserSqlFunction extends SqlFunction {
   private final String origin;
 
   /**
-   * @param origin the view or policy whose text contains the call, as for {@link NyalaFunction}
+   * @param origin the view or policy whose text contains the call, used to redact errors of the call
    */
   public UserSqlFunction(
       UserFunction function,

@@ -18,8 +18,7 @@ import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * Derives from the conjuncts of a join tree which columns are equal in every row, and rewrites
- * expressions to a canonical form in which equal columns have the same name. An equality is used
+ * Finds the columns that the conjuncts of a join tree make equal in every row. Also rewrites expressions to a canonical form, in which one representative replaces all columns that are equal. An equality is used
  * only if both columns have the same type, and only if equal values cannot be distinguished. For
  * example, floating-point numbers do not qualify, because 0.0 and -0.0 are equal but differ in
  * their sign.
@@ -87,7 +86,9 @@ final class Equalities {
     return equalsAnotherColumn(a) && representative(a) == representative(b);
   }
 
-  /** Returns whether a column equals another one. Such a column is never NULL. */
+  /**
+   * Returns whether a conjunct equates the column with another column. If so, the column is never NULL.
+   */
   boolean equalsAnotherColumn(int column) {
     return representatives.containsKey(column);
   }

@@ -33,10 +33,9 @@ final class JoinBlock {
   private JoinBlock() {}
 
   /**
-   * One input.
+   * One input (leaf) of the join tree.
    *
-   * @param table the name of a stored table that the user sees without a row filter and masks; else
-   *     empty
+   * @param table the table's name if the input scans a stored table without a row filter or masks; otherwise empty
    * @param first the position of the leaf's first column in the block
    * @param fields the position in the block of each field of {@code rel}
    */

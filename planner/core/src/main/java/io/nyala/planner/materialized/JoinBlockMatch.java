@@ -52,8 +52,7 @@ final class JoinBlockMatch {
   private final RelNode joined;
 
   /**
-   * The fields of {@link #joined} by their canonical expression under the equalities of the view;
-   * {@code fieldsByQueryExpression} has them under the equalities of the query.
+   * Maps expressions to the fields of {@link #joined} that hold their values. The keys are in canonical form under the view's column equalities. {@code fieldsByQueryExpression} is the same map under the query's column equalities.
    */
   private final Map<RexNode, Integer> fieldsByViewExpression = new HashMap<>();
 
@@ -99,7 +98,7 @@ final class JoinBlockMatch {
    * with itself.
    *
    * @param scan the scan of the view's table
-   * @param columns for each field of the scan its expression over the view's block; null for fields
+   * @param columns the defining expression of each field of the scan, in terms of the columns of {@code view}; null for fields
    *     that cannot be used, such as sums
    */
   static List<JoinBlockMatch> find(
@@ -244,7 +243,7 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Converts an expression over the query's block to one over {@link #buildRows}. Returns empty if
+   * Rewrites an expression of the query so that it refers to the fields that {@link #buildRows} returns. Returns empty if
    * the view lacks a column that the expression needs.
    */
   Optional<RexNode> expressOverView(RexNode expression) {
@@ -285,8 +284,7 @@ final class JoinBlockMatch {
    * Returns the rows of the query's block, computed from the view and the tables that it does not
    * cover. Returns empty if a condition needs a column that the view lacks.
    *
-   * @param isEvaluableOverView whether a condition over these columns has the same result as over
-   *     the query's columns
+   * @param isEvaluableOverView tests whether a condition gives the same result on the view's columns as on the query's original columns
    */
   Optional<RelNode> buildRows(Predicate<RexNode> isEvaluableOverView) {
     List<RexNode> conditions = new ArrayList<>();
@@ -308,8 +306,7 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Returns a node with the same fields as the tree of the query's block, or empty if the view
-   * lacks some of them.
+   * Returns a node that reads the view and has the same fields as {@code replaced}. Returns empty if the view lacks a required column.
    */
   Optional<RelNode> replacement(RelNode replaced) {
     Optional<RelNode> rows = buildRows(condition -> true);
@@ -328,7 +325,7 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Projects rows to the fields of the tree that they replace, and pushes their conditions down.
+   * Adds a projection that gives {@code rows} the same fields as {@code replaced}, and then runs predicate push-down on the result.
    */
   static RelNode projectToReplacedFields(RelNode rows, List<RexNode> outputs, RelNode replaced) {
     HiveRexBuilder builder = RelClusters.rexBuilder(rows.getCluster());

@@ -22,7 +22,7 @@ import org.apache.calcite.rex.RexUtil;
 /**
  * The set of values that a condition allows for one expression. NULL is never in the set. It can be
  * derived from comparisons with constants, from IN, and from AND and OR of such conditions over the
- * same expression. The type's order must be that of numbers or bytes.
+ * same expression. Only types that compare as numbers or as byte strings are supported.
  */
 record ValueSet(RexNode expression, RangeSet<Value> values) {
 

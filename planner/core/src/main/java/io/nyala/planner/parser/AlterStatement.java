@@ -246,9 +246,9 @@ public sealed interface AlterStatement extends Statement {
    *
    * @param name case-sensitive
    * @param snapshot empty for the current snapshot
-   * @param maxAge the time after RETAIN
-   * @param minSnapshots the number after WITH SNAPSHOT RETENTION
-   * @param maxSnapshotAge the time after WITH SNAPSHOT RETENTION
+   * @param maxAge how long the branch or tag is kept (RETAIN)
+   * @param minSnapshots minimum number of snapshots to keep (WITH SNAPSHOT RETENTION)
+   * @param maxSnapshotAge how long snapshots are kept (WITH SNAPSHOT RETENTION)
    */
   record CreateReference(
       String name,
@@ -277,9 +277,11 @@ public sealed interface AlterStatement extends Statement {
   /** EXECUTE EXPIRE_SNAPSHOTS. */
   record ExpireSnapshots(Expiry expiry) implements TableChange {}
 
-  /** The snapshots that EXPIRE_SNAPSHOTS removes. Times are the texts of the statement. */
+  /** The snapshots that EXPIRE_SNAPSHOTS removes. Times are unparsed strings, as written in the statement. */
   sealed interface Expiry {
-    /** The snapshots that the table's properties do not keep. */
+    /**
+     * The snapshots that have expired according to the table's retention properties.
+     */
     record ByProperties() implements Expiry {}
 
     record RetainLast(int count) implements Expiry {}

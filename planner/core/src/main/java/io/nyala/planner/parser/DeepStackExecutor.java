@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * visitors are recursive, and the stack is large enough for the most deeply nested statement that
  * the limits allow. The caller waits for the task. If the caller is interrupted, the task is
  * interrupted too and ends at its next {@link io.nyala.spi.session.CancellationToken#checkThread}.
- * A task that is started from such a thread runs directly on it.
+ * If the caller is already one of these threads, the task runs directly on the caller's thread.
  *
  * <p>Threads are reused, because creating one costs more than planning a small query. The memory of
  * a stack is allocated only when the stack grows, but is then kept until the thread ends. A thread
@@ -83,7 +83,8 @@ public final class DeepStackExecutor {
     if (cause instanceof VirtualMachineError e) {
       throw e;
     }
-    // includes Calcite's assertion errors: they end the statement, not the client's connection
+    // Also wraps Calcite's assertion errors, so that they fail the statement and do not close the
+    // client's connection.
     return new IllegalStateException("Planning failed", cause);
   }
 

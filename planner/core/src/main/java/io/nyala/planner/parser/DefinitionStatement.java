@@ -41,7 +41,7 @@ public sealed interface DefinitionStatement extends Statement {
   record SortColumn(Identifier column, boolean descending) {}
 
   /**
-   * The storage format of a table as the text declares it. If all values are empty, Hive's default
+   * The storage format of a table as the statement declares it. If all values are empty, Hive's default
    * applies.
    *
    * @param fileFormat the format in STORED AS in upper case, such as {@code ORC} or {@code
@@ -114,7 +114,9 @@ public sealed interface DefinitionStatement extends Statement {
       properties = Map.copyOf(properties);
     }
 
-    /** Describes a table that is no Iceberg table. */
+    /**
+     * Creates the statement for a table that is not an Iceberg table.
+     */
     public CreateTable(
         QualifiedName name,
         boolean temporary,
@@ -212,7 +214,7 @@ public sealed interface DefinitionStatement extends Statement {
    * TRUNCATE TABLE.
    *
    * @param partition keys of the partitions to empty; empty for all partitions
-   * @param force whether to empty an external table even if its data would survive DROP TABLE
+   * @param force whether to empty an external table even if DROP TABLE would not delete its data
    */
   record TruncateTable(QualifiedName table, List<PartitionKey> partition, boolean force)
       implements DefinitionStatement {
@@ -301,8 +303,7 @@ public sealed interface DefinitionStatement extends Statement {
   record PartitionComparison(Identifier column, String operator, SqlExpression value) {}
 
   /**
-   * ALTER TABLE … DROP PARTITION. A partition is dropped if it fulfils all conditions of at least
-   * one inner list.
+   * ALTER TABLE … DROP PARTITION. {@code partitions} has one list of conditions per PARTITION clause. A partition is dropped if it fulfils all conditions of at least one clause.
    */
   record DropPartitions(
       QualifiedName table,

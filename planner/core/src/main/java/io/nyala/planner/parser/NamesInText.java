@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The names that occur in the text of a view at any depth. They are collected without access to a
+ * The table and column names in a view's SQL text, including its subqueries. They are collected without access to a
  * catalog.
  *
  * @param tables the tables with their databases
@@ -32,8 +32,7 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
   /**
    * Collects the names in a part of the query.
    *
-   * @param commonTableNames the names of common tables. In the text of a view all names of stored
-   *     tables have a database, so they cannot be confused with common tables
+   * @param commonTableNames the names of common tables. These are the tables defined by WITH. A view's stored text qualifies every real table with its database, so the two kinds of names cannot be confused.
    */
   private void visit(Object part, String database, Set<String> commonTableNames) {
     if (part instanceof Collection<?> parts) {

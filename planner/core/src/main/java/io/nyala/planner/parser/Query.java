@@ -23,8 +23,7 @@ public record Query(
   }
 
   /**
-   * Returns the query without DISTRIBUTE BY and SORT BY, if they do not affect which rows it
-   * returns. With a LIMIT they do, so they are kept.
+   * Returns the query without DISTRIBUTE BY and SORT BY. If the query has a LIMIT, the clauses are kept, because they then determine which rows are returned.
    */
   public Query withoutArrangement() {
     return new Query(
@@ -75,7 +74,7 @@ public record Query(
    * @param groupBy the keys; empty without GROUP BY
    * @param groupingSets one list of positions in {@code groupBy} per grouping set; empty for a
    *     single set of all keys
-   * @param repeatedKeys the keys as GROUPING SETS repeats them; they must have the same text as in
+   * @param repeatedKeys the occurrences of the keys inside the GROUPING SETS clause; they must have the same text as in
    *     GROUP BY
    * @param qualify the condition of QUALIFY, which can use window functions
    * @param windows the windows that the WINDOW clause defines
@@ -179,7 +178,7 @@ public record Query(
   public sealed interface Relation {
     Location location();
 
-    /** A table, view or common table, optionally sampled or as it was at another time. */
+    /** A table, view or common table, optionally sampled or in an earlier version. */
     record TableReference(
         QualifiedName name,
         Optional<Sample> sample,
@@ -249,7 +248,7 @@ public record Query(
      */
     record Share(Location location, double percent) implements Sample {}
 
-    /** {@code n B}, K, M or G: as many rows as fit in files of this size. */
+    /** A sample whose size is given in bytes, such as {@code 10M}. The unit is B, K, M or G. */
     record Length(Location location, double bytes) implements Sample {}
 
     /** {@code n ROWS}. */

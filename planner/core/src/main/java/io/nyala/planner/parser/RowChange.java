@@ -4,12 +4,12 @@ import io.nyala.planner.parser.Query.Relation;
 import java.util.List;
 import java.util.Optional;
 
-/** UPDATE, DELETE and MERGE: the statements that change single rows of a table. */
+/** UPDATE, DELETE and MERGE: the statements that change individual rows of a table. */
 public sealed interface RowChange extends Statement.Write {
   /** Returns the table whose rows change. */
   Relation.TableReference target();
 
-  /** Returns what happens to existing rows. The first clause whose condition holds applies. */
+  /** Returns the clauses that update or delete existing rows. The first clause whose condition holds applies. */
   List<Matched> matched();
 
   @Override

@@ -75,7 +75,9 @@ public sealed interface SqlExpression {
       return parts.get(parts.size() - 1);
     }
 
-    /** Returns a name that consists of the first parts only. */
+    /**
+     * Returns the prefix of this name that has {@code count} parts.
+     */
     public ColumnName first(int count) {
       return new ColumnName(location, parts.subList(0, count));
     }

@@ -122,7 +122,7 @@ public sealed interface Statement
    */
   record Explain(ExplainKind kind, Statement statement) implements Statement {}
 
-  /** EXPLAIN AST: shows the tree that Hive's grammar builds for a text. */
+  /** EXPLAIN AST: shows the syntax tree that Hive's parser builds for a statement. */
   record ExplainTree(List<String> lines) implements Statement {
     public ExplainTree {
       lines = List.copyOf(lines);
@@ -138,10 +138,10 @@ public sealed interface Statement
     ALL,
     /** The logical tree and the fragments as JSON. */
     FORMATTED,
-    /** The fragments with the measured figures of a run: {@code EXPLAIN ANALYZE}. */
+    /** The fragments with the run-time metrics: {@code EXPLAIN ANALYZE}. */
     ANALYZE,
     /**
-     * The fragments with the measured figures of a run as JSON: {@code EXPLAIN ANALYZE FORMATTED}.
+     * The fragments with the run-time metrics, as JSON: {@code EXPLAIN ANALYZE FORMATTED}.
      */
     ANALYZE_FORMATTED,
     /** The privileges that the statement requires: {@code EXPLAIN AUTHORIZATION}. */

@@ -32,7 +32,9 @@ import org.apache.calcite.rel.RelNode;
  * the policy.
  */
 public final class Optimizer {
-  /** The phase before which materialized views are inserted. */
+  /**
+   * Name of the phase that runs directly after the query is rewritten to use materialized views.
+   */
   private static final String FIRST_PHASE_AFTER_VIEWS = "scan-push-down";
 
   private final List<Phase> phases;
@@ -84,8 +86,7 @@ public final class Optimizer {
   }
 
   /**
-   * Returns whether a phase is disabled. The name of a phase also disables its second run, whose
-   * name ends in {@code -again}.
+   * Returns whether a phase is disabled. Some phases run a second time, under their name with the suffix {@code -again}. Disabling the phase disables both runs.
    */
   private static boolean isDisabled(Phase phase, Set<String> disabled) {
     return disabled.contains("all")
@@ -111,7 +112,9 @@ public final class Optimizer {
     return optimized;
   }
 
-  /** Runs the phases that come before the insertion of materialized views. */
+  /**
+   * Runs the phases that precede the rewriting with materialized views.
+   */
   public RelNode prepare(RelNode rel) {
     return run(phases.subList(0, viewRewritingPhaseIndex()), rel, false);
   }

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * Selects the buckets that can contain rows which fulfil equalities on all bucket columns. The
+ * Selects the buckets that a scan has to read if the query compares all bucket columns with constants. The
  * bucket number is {@code (murmur_hash(columns) & 0x7fffffff) % count}; this class supports only
  * bucketing version 2. The storage layer skips a file only if it can determine the file's bucket
  * number.
@@ -101,7 +101,7 @@ final class BucketPruning {
   }
 
   /**
-   * Returns the values to which the conjuncts restrict a column; empty if no conjunct lists them.
+   * Returns the values to which the conjuncts restrict a column; empty if no conjunct restricts the column to a list of constants.
    */
   private static Optional<List<Literal>> allowedValues(
       List<Expression> conjuncts, int index, DataType type) {

@@ -84,8 +84,7 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
   }
 
   /**
-   * Returns whether the conjunct is a range comparison of an expression over one side with an
-   * expression over the other side.
+   * Returns whether the conjunct is a range comparison whose operands refer to different inputs of the join.
    */
   private static boolean comparesSides(RexNode conjunct, int leftCount) {
     boolean isRangeComparison =
@@ -108,7 +107,9 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
     return RelOptUtil.InputFinder.bits(operand).nth(0) < leftCount;
   }
 
-  /** Returns the operand as an expression over the fields of its own side. */
+  /**
+   * Shifts the field references of an operand from the joined row to the join input that the operand reads.
+   */
   private static RexNode relativeToOwnSide(RexNode operand, int leftCount) {
     return isLeft(operand, leftCount)
         ? operand

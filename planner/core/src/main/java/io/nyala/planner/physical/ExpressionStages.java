@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits deeply nested expressions into stages. Serialization, compilation and evaluation of an
+ * Splits deeply nested expressions into stages. A stage is a projection that computes subexpressions ("parts") as additional columns. Serialization, compilation and evaluation of an
  * expression are recursive and run on threads with ordinary stacks, but generated statements can
  * have chains of thousands of operators.
  *
@@ -66,8 +66,7 @@ final class ExpressionStages {
   }
 
   /**
-   * Shallow expressions over a node that produces the input's columns followed by the computed
-   * parts.
+   * The result of splitting. {@code input} produces the original columns followed by the computed parts, and the shallow {@code expressions} refer to its columns.
    */
   private record StagedExpressions(PlanNode input, List<Expression> expressions) {}
 
@@ -111,7 +110,9 @@ final class ExpressionStages {
 
   /** Splits expressions into parts of {@link #MAX_STAGE_DEPTH} levels, from the leaves upwards. */
   private static final class Splitter {
-    /** For each stage the position of its first part among the columns. */
+    /**
+     * The column position of the first part of each stage.
+     */
     private final List<Integer> firstColumnOfStage = new ArrayList<>();
 
     /** The parts that each stage computes. Parts of the first stage read only the input. */
@@ -131,14 +132,16 @@ final class ExpressionStages {
     }
 
     /**
-     * The remainder of an expression.
+     * An expression whose deep parts were replaced by column references.
      *
      * @param height the depth of the expression, where a reference to a part counts as a column
      * @param stage the number of stages that must be computed before the expression
      */
     private record Remainder(Expression expression, int height, int stage) {}
 
-    /** Returns the expression with references in place of its parts. */
+    /**
+     * Returns the expression with its deep parts replaced by references to the columns that compute them.
+     */
     Expression split(Expression expression) {
       return split(expression, true).expression();
     }

@@ -39,8 +39,7 @@ import org.apache.calcite.rex.RexNode;
 /**
  * Plans {@link SecureScan} nodes, which contain a table scan with its row filter and masks. This
  * class may look into their inner trees, because all optimizer rules have already run. This class
- * decides what each table scan reads: the partitions, the buckets, and the conjuncts by which
- * readers may skip data.
+ * decides what each table scan reads: the partitions, the buckets, and the conjuncts by which file readers may skip data.
  */
 final class ScanPlanner {
   private final FragmentBuilder fragments;
@@ -154,8 +153,8 @@ final class ScanPlanner {
             names,
             estimate.rows(),
             pruningNotes(table, spec.output(), partitions.size(), total, remainingBuckets)));
-    // The user can see exchanges outside of the protected scan, so they must not depend on the
-    // partitions that the row filter leaves.
+    // EXPLAIN shows the exchanges above a protected scan. They must not depend on which partitions
+    // the row filter selects, so a scan with a row filter is never read by bucket.
     Placement placement =
         owner.hasRowFilter()
             ? Placement.SOURCE
@@ -226,7 +225,9 @@ final class ScanPlanner {
     return output;
   }
 
-  /** Returns the conjuncts of the policy and of the user over the scan's columns. */
+  /**
+   * Returns the conjuncts of the row filter and those pushed down from the user's query, as expressions over the scan's columns.
+   */
   private List<Expression> conjuncts(
       StoredScan scan, SecureScan owner, List<RexNode> policyConjuncts) {
     List<Expression> conjuncts = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 
 /**
- * Finds parts that occur several times in an optimised tree and are worth computing only once. They
+ * Finds subtrees that occur several times in an optimised tree and are worth computing only once. They
  * come, for example, from a common table or a view that is read twice.
  *
  * <pre>
@@ -38,15 +38,13 @@ import org.apache.calcite.rex.RexUtil;
  *       sales
  * </pre>
  *
- * Two parts are equal if every node of one equals its counterpart in the other: its expressions,
- * its types, and for a protected scan everything that policies have decided about it. Parts whose
- * rows differ between evaluations, such as those with {@code rand()}, are never equal. Parts inside
+ * Two subtrees are equal if their corresponding nodes have the same expressions and types. Protected scans must also have the same row filter, masks and access decision. Subtrees whose
+ * rows differ between evaluations, such as those with {@code rand()}, are never equal. Subtrees inside
  * protected scans are not considered.
  */
 final class SharedSubtrees {
   /**
-   * The minimum ratio of computed rows to result rows for which storing the result is cheaper than
-   * computing it again.
+   * A subtree is shared only if it processes at least this many rows per result row. Below this ratio, computing it again is cheaper than storing its result.
    */
   private static final double MIN_COST_RATIO = 4;
 
@@ -75,12 +73,12 @@ final class SharedSubtrees {
     return parts;
   }
 
-  /** Returns an instance that shares no parts. */
+  /** Returns an instance that shares no subtrees. */
   static SharedSubtrees none(Estimator estimator) {
     return new SharedSubtrees(estimator);
   }
 
-  /** Returns whether the node is the root of a part that is used several times. */
+  /** Returns whether the node is the root of a subtree that is used several times. */
   boolean isShared(RelNode rel) {
     return nodesOutsideProtectedScans.contains(rel)
         && useCounts.getOrDefault(structureId(rel), 0) > 1
@@ -168,8 +166,7 @@ final class SharedSubtrees {
   }
 
   /**
-   * Returns an id that is the same for all expressions with the same text and types. The text of a
-   * deeply nested call is not written out, because it would be copied on each level.
+   * Returns an id that is the same for all expressions with the same structure and types. The key of a call uses the ids of its operands instead of its string form, because building that string at every level of a deep expression would take quadratic time.
    */
   private int structureId(RexNode expression) {
     List<Object> key = new ArrayList<>();
@@ -189,8 +186,7 @@ final class SharedSubtrees {
   }
 
   /**
-   * Adds a protected scan to a key. The signature and the columns of its decision are left out,
-   * because they follow from the query and from what is read.
+   * Adds the properties of a protected scan to a structure key. The signature and the column list of the access decision are left out, because the query and the scanned columns determine them.
    */
   private void addScanToKey(SecureScan scan, List<Object> key, List<RexNode> expressions) {
     AccessDecision decision = scan.decision();

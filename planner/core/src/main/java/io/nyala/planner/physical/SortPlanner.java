@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SortPlanner {
   /**
-   * The largest number of rows for which a heap of the first rows is used. For more rows it is no
-   * better than a sort, and a sort can spill.
+   * The largest limit for which a top-N heap is used. For larger limits the heap is no faster than a full sort, and only the sort can spill to disk.
    */
   private static final long MAX_TOP_N_ROWS = 100_000;
 
@@ -66,7 +65,7 @@ final class SortPlanner {
 
   /**
    * Plans DISTRIBUTE BY and SORT BY. If the rows go to a client, the sorted rows of all tasks are
-   * merged. The client then receives every part of the result in order, as from a single task.
+   * merged. The client then receives the whole result in sorted order.
    */
   PhysicalRel planDistributeAndSort(DistributeAndSort arrangement, boolean ordered) {
     PhysicalRel rows = distributeAndSortPerTask(arrangement, ordered);

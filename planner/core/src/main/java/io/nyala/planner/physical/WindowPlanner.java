@@ -65,7 +65,9 @@ final class WindowPlanner {
     this.rex = rex;
   }
 
-  /** A window operator, with the partition keys and the order that its functions share. */
+  /**
+   * The partition keys and the sort order that all functions of one window operator share.
+   */
   private record WindowGroup(List<Integer> partition, List<SortKey> order) {}
 
   PhysicalRel plan(Project project) {

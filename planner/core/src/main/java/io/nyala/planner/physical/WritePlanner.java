@@ -26,14 +26,14 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * Decides which writer receives which rows:
+ * Plans the distribution of rows over the tasks that write a table ("writers"):
  *
  * <ul>
  *   <li>Each bucket has a single writer.
  *   <li>The rows of a dynamic partition go to a single writer, so that a partition does not get a
  *       file from every task. If the query has DISTRIBUTE BY or SORT BY, those clauses determine
  *       where the rows go instead.
- *   <li>Changed rows of one partition and bucket go to a single writer, sorted by their keys.
+ *   <li>For UPDATE, DELETE and MERGE, the rows of one partition and bucket go to a single writer, sorted by their keys.
  *   <li>In all other cases, each task writes its own rows.
  *   <li>Rows that are only read for statistics stay in their tasks.
  * </ul>
@@ -128,9 +128,7 @@ final class WritePlanner {
   }
 
   /**
-   * Replaces the partition values that mean the default partition by NULL, for a full ACID table.
-   * Otherwise the rows of that partition would have different keys, and would be hashed and sorted
-   * apart.
+   * For a full ACID table, replaces by NULL all partition values that are stored in Hive's default partition. Otherwise the rows of that one partition would have different keys and could go to different writers.
    */
   private static RelNode withOneDefaultPartition(RelNode rows, WriteSpec write) {
     if (write.keyed().isEmpty() || write.dynamicPartitionColumns().isEmpty()) {
@@ -159,7 +157,9 @@ final class WritePlanner {
     return Projection.of(rows, row);
   }
 
-  /** Returns the strings that fit into a type and mean the default partition. */
+  /**
+   * Returns the string values that are stored in Hive's default partition, except those too long for the type.
+   */
   private static List<String> defaultNames(DataType type) {
     int length =
         type instanceof DataType.VarcharType varchar
@@ -241,8 +241,7 @@ final class WritePlanner {
   }
 
   /**
-   * Returns the dynamic partition columns as sort keys if there can be many partitions, else no
-   * keys.
+   * Returns the dynamic partition columns as sort keys if the write can produce many partitions. Otherwise returns an empty list.
    */
   private static List<SortKey> partitionOrder(PhysicalRel input, WriteSpec write) {
     List<SortKey> order = new ArrayList<>();

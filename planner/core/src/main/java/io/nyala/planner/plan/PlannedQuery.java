@@ -56,7 +56,7 @@ public record PlannedQuery(
   }
 
   /**
-   * Returns the same plan for another run of the same text.
+   * Returns the same plan for another run of the same statement.
    *
    * @param renewDecision converts the access decision of each scan to one for the new run
    */
@@ -92,7 +92,7 @@ public record PlannedQuery(
   }
 
   /**
-   * Returns whether the files are still bucketed where the plan relies on it. Files can change
+   * Returns whether all tables that the plan reads by bucket still have correctly bucketed files. Files can change
    * without the catalog being notified.
    */
   public boolean isStillBucketed(CatalogSnapshot catalog) {

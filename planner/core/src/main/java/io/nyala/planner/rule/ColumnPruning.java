@@ -37,12 +37,14 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /**
  * Removes columns that no node above reads, down to the scans, and merges adjacent projections. A
- * scan keeps at least one column, the cheapest one.
+ * scan keeps at least one column, the one that is cheapest to read.
  */
 public final class ColumnPruning {
   private ColumnPruning() {}
 
-  /** Returns a tree with the same fields whose inputs are narrower. */
+  /**
+   * Returns a tree with the same output fields, in which the inner nodes produce only the columns that are needed.
+   */
   public static RelNode apply(RelNode rel) {
     int count = rel.getRowType().getFieldCount();
     PrunedNode pruned = prune(rel, ImmutableBitSet.range(count));
@@ -228,8 +230,7 @@ public final class ColumnPruning {
   }
 
   /**
-   * Drops columns that only the pruned node itself had to read. A later step merges the projection
-   * or pushes it down.
+   * Adds a projection that drops the columns which the pruned node reads but its parent does not need. A later step merges this projection or pushes it down.
    */
   private static PrunedNode dropUnneeded(PrunedNode pruned, ImmutableBitSet needed) {
     if (needed.isEmpty() || ImmutableBitSet.of(pruned.originalFields()).equals(needed)) {
@@ -303,7 +304,7 @@ public final class ColumnPruning {
       }
     }
     PrunedNode input = prune(aggregate.getInput(), readFields.build());
-    // Pruning keeps the order of the input's fields, so the group keys keep theirs.
+    // Pruning preserves the order of the input's fields, so the group keys also stay in order.
     ImmutableBitSet groupSet = ImmutableBitSet.of(keys.stream().map(input::position).toList());
     List<AggregateCall> adapted = new ArrayList<>();
     for (AggregateCall call : calls) {

@@ -20,8 +20,8 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Decides for each conjunct at or above a join where it belongs: on one of the sides, in the join
- * condition, or above the join. It also derives conjuncts for the join keys of the other side.
+ * Decides where to evaluate each conjunct of a join condition or of a filter above the join: on one of the inputs, in the join
+ * condition, or above the join. It also copies conditions on a join key of one input to the equal key of the other input.
  */
 final class JoinPredicates {
   private final Join join;
@@ -111,7 +111,7 @@ final class JoinPredicates {
   }
 
   /**
-   * Derives conditions for the sides from a disjunction. For example, (a.x = 1 AND b.y = 2) OR (a.x
+   * Derives conditions for the individual join inputs from a disjunction. For example, (a.x = 1 AND b.y = 2) OR (a.x
    * = 3 AND b.y = 4) implies a.x = 1 OR a.x = 3 for the left side, and a corresponding condition
    * for the right side.
    */
@@ -213,7 +213,9 @@ final class JoinPredicates {
     return List.copyOf(predicates.getOrDefault(column, List.of()));
   }
 
-  /** Returns the cheap predicates that refer to a single column, by this column. */
+  /**
+   * Groups the cheap single-column predicates by the column that they read.
+   */
   private static Map<Integer, List<RexNode>> byOnlyColumn(Set<RexNode> predicates) {
     Map<Integer, List<RexNode>> byColumn = new HashMap<>();
     for (RexNode predicate : predicates) {

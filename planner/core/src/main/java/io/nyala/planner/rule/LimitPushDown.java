@@ -77,7 +77,7 @@ public final class LimitPushDown {
 
   /**
    * Pushes a sort with a limit into the left side of a left join. The join returns every left row,
-   * so its first rows come from the first left rows.
+   * so its first n rows come from the first n left rows.
    */
   private static RelNode pushIntoJoin(Sort sort) {
     RelNode input = sort.getInput();

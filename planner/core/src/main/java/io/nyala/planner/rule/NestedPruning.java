@@ -73,8 +73,7 @@ public final class NestedPruning {
   }
 
   /**
-   * Returns for each input the parts that a node reads, given the parts of its own output that are
-   * used.
+   * Determines which parts of its inputs' nested columns a node reads. {@code used} holds the parts of the node's output that are needed.
    */
   private static List<UsedParts> usedPartsOfInputs(RelNode rel, UsedParts used) {
     if (rel instanceof Project project) {

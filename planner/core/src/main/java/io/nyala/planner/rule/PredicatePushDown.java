@@ -194,7 +194,9 @@ public final class PredicatePushDown {
     return RelNodes.filter(rebuilt, sides.above());
   }
 
-  /** Returns the join type that remains if the conditions above remove padded rows. */
+  /**
+   * Returns a stricter join type, such as INNER instead of LEFT, if the conditions above an outer join remove its NULL-padded rows.
+   */
   private static JoinRelType strengthenJoinType(Join join, List<RexNode> predicates) {
     JoinRelType type = join.getJoinType();
     int leftCount = join.getLeft().getRowType().getFieldCount();

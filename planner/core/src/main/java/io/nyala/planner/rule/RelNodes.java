@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates relational nodes without Calcite's simplification, which does not follow Hive's
- * semantics. References get the nullability of the field to which they now refer, because rewrites
- * of outer joins change it.
+ * semantics. The type of each field reference is updated from the node's input, because rewrites of outer joins change the nullability of fields.
  */
 public final class RelNodes {
   /** The factory that Calcite's own rules use. */
@@ -159,7 +158,9 @@ public final class RelNodes {
     return growth[0] <= MAX_SUBSTITUTED_NODES;
   }
 
-  /** Replaces references by expressions. */
+  /**
+   * Replaces each field reference by the expression at that position in {@code replacements}.
+   */
   public static RexNode substitute(RexNode rex, List<? extends RexNode> replacements) {
     return rex.accept(
         new RexShuttle() {
@@ -170,7 +171,9 @@ public final class RelNodes {
         });
   }
 
-  /** Changes the positions to which references refer. */
+  /**
+   * Changes the position of each field reference as {@code newIndex} specifies.
+   */
   public static RexNode shift(RexNode rex, java.util.function.IntUnaryOperator newIndex) {
     return rex.accept(
         new RexShuttle() {

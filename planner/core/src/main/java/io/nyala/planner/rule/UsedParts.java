@@ -141,8 +141,7 @@ final class UsedParts {
   }
 
   /**
-   * Returns the parts of a map for an array that consists of its keys or its values.
-   *
+   * Given the used parts of the array that {@code map_keys} or {@code map_values} returns, determines the used parts of the map.
    * @param column 0 for the keys, 1 for the values
    */
   private static ReadParts partsOfMap(ReadParts array, int column) {

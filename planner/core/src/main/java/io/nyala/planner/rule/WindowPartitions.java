@@ -11,8 +11,7 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Determines which conditions may be moved below window functions: those that keep or drop whole
- * partitions.
+ * Determines which conditions may be moved below window functions: those that keep or drop whole window partitions.
  */
 final class WindowPartitions {
   private WindowPartitions() {}

@@ -5,7 +5,7 @@
  * {@code phase}.
  *
  * <p>This package holds the rewrites that move or remove conditions, columns, limits and constants,
- * and what all rewrites share: {@link io.nyala.planner.rule.RelNodes} creates nodes, {@link
+ * and the helpers that all rewrites share. {@link io.nyala.planner.rule.RelNodes} creates nodes, and {@link
  * io.nyala.planner.rule.ExpressionTraits} determines which expressions may be moved. Read {@link
  * io.nyala.planner.rule.PredicatePushDown} first as an example.
  *

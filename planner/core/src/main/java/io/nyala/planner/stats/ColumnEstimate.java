@@ -27,7 +27,7 @@ public record ColumnEstimate(
 
   /**
    * Identifies a scan of a table. Columns from the same scan have at most as many combinations of
-   * values as the scan has rows. Scans are distinguished by identity.
+   * values as the scan has rows. Instances are compared by object identity.
    */
   static final class Origin {
     private final double rows;

@@ -2,7 +2,7 @@ package io.nyala.planner.stats;
 
 import io.nyala.spi.catalog.ColumnStatistics;
 
-/** Converts the metastore's column statistics to the numeric scale of the estimates. */
+/** Converts the metastore's column statistics to a {@link ColumnEstimate}, in which all bounds are doubles. */
 public final class ColumnStatisticsConverter {
   private ColumnStatisticsConverter() {}
 

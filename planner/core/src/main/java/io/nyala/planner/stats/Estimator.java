@@ -32,7 +32,7 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Estimates relational nodes from the leaves upwards and caches the results by identity. Each query
+ * Estimates the row counts and column statistics of relational nodes, from the leaves upwards. The results are cached per node object. Each query
  * has its own instance, used by one thread.
  */
 public final class Estimator {
@@ -135,8 +135,7 @@ public final class Estimator {
   }
 
   /**
-   * Estimates the rows that fulfil the conjuncts. The estimates of the columns are restricted by
-   * the conjuncts.
+   * Estimates the output of a filter. Both the row count and the column statistics are adjusted for the conjuncts.
    */
   public static RelEstimate filter(RelEstimate input, List<RexNode> conjuncts) {
     List<ColumnEstimate> columns = new ArrayList<>(input.columns());

@@ -9,7 +9,7 @@ import org.apache.calcite.sql.SqlKind;
 
 /**
  * Estimates the size of a join: |L|·|R| divided by the larger number of distinct key combinations.
- * This assumes that the keys of one side contain those of the other.
+ * This assumes that every key value of the side with fewer distinct keys also occurs on the other side.
  */
 public final class JoinEstimate {
   /**

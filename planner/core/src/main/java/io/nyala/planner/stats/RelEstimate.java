@@ -30,7 +30,9 @@ public record RelEstimate(double rows, List<ColumnEstimate> columns, boolean isF
     return rows * rowBytes();
   }
 
-  /** Returns the estimate of a scan, which records that its columns come from the same table. */
+  /**
+   * Returns this estimate with all columns marked as coming from one table scan; see {@link ColumnEstimate.Origin}.
+   */
   public RelEstimate withCommonOrigin() {
     ColumnEstimate.Origin table = new ColumnEstimate.Origin(rows);
     return new RelEstimate(

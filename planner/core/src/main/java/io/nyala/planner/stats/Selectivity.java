@@ -33,7 +33,7 @@ public final class Selectivity {
 
   /**
    * Returns the selectivity of a conjunction. A lower and an upper bound of the same column are
-   * combined to a range. Among the other conditions on a single column, only the most selective one
+   * combined to a range. If a column has several other conditions, only the most selective one
    * is used, because it usually implies the others.
    */
   public static double of(List<RexNode> conjuncts, List<ColumnEstimate> columns) {
@@ -101,8 +101,7 @@ public final class Selectivity {
   }
 
   /**
-   * Returns the selectivity of the second bound of a range. Bounds with the shares a and b leave
-   * the share a + b − 1, not a · b.
+   * Returns the selectivity of the second bound of a range. If the two bounds have the selectivities a and b, the range has the selectivity a + b − 1, not a · b.
    */
   private static double ofSecondBound(
       RexNode first, int column, List<ColumnEstimate> columns, double selectivity) {

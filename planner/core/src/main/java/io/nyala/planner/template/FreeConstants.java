@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds free constants, which can be replaced in a plan without planning again. A free constant
+ * Finds the "free" constants of a query: those that can be replaced in its cached plan without planning again. A free constant
  * meets these conditions:
  *
  * <ul>
@@ -76,7 +76,8 @@ public final class FreeConstants {
     }
     TableSnapshot table = planned.scans().get(0).table();
     Matcher where = WHERE.matcher(text.shape());
-    // for a view, the plan reads another table than the one in the FROM clause
+    // If FROM refers to a view, the scanned table has a different name. Such queries have no free
+    // constants.
     if (table.isView()
         || !table.name().equals(reference.name().resolve(database))
         || !where.find()) {
@@ -119,8 +120,7 @@ public final class FreeConstants {
   }
 
   /**
-   * Returns the stored column to which an expression refers, if it occurs only once after WHERE and
-   * does not determine a bucket.
+   * Returns the stored column to which an expression refers. Returns empty if the column is a bucket column, or if its name occurs more than once after the keyword WHERE.
    */
   private Optional<Column> column(SqlExpression expression) {
     if (!(expression instanceof ColumnName columnName) || columnName.parts().size() > 2) {

@@ -27,11 +27,9 @@ import java.util.function.UnaryOperator;
  * Creates and fills plan templates. A template is a plan with placeholders instead of constants,
  * and serves all statements that differ only in these constants.
  *
- * <p>A template is created from the plans of two such statements. The plans may differ only where
- * each of them compares something with a constant of its own text. A value that merely happens to
+ * <p>A template is created from the plans of two such statements. The plans may differ only in the literals of comparisons, and each such literal must be a constant of the plan's statement. A value that merely happens to
  * equal a constant, for example in a row filter, is the same in both plans and therefore does not
- * become a placeholder. The comparison also detects if a rule has removed a condition because of
- * the values of both constants. {@link FreeConstants} ensures that the plan would be the same for
+ * become a placeholder. Comparing the plans also detects if a rule has removed a condition for both values of a constant. {@link FreeConstants} ensures that the plan would be the same for
  * any other constant.
  */
 public final class PlanTemplate {
@@ -223,8 +221,7 @@ public final class PlanTemplate {
     }
 
     /**
-     * Returns whether two access decisions grant the same access. Their other fields belong to the
-     * individual queries.
+     * Returns whether two access decisions grant the same access. Fields that differ for each query, such as the query id, are ignored.
      */
     private static boolean grantSameAccess(AccessDecision one, AccessDecision other) {
       return one.user().equals(other.user())
@@ -277,8 +274,7 @@ public final class PlanTemplate {
     }
 
     /**
-     * Returns the placeholder for two literals at the same position in both plans. Exactly one free
-     * constant must have these values in the two texts.
+     * Returns the placeholder for two literals at the same position in both plans. Exactly one free constant must have the first value in the first statement and the second value in the second statement.
      */
     private Expression placeholderFor(Literal literal, Literal counterpart) {
       int found = -1;

@@ -34,7 +34,7 @@ public record TextConstants(String shape, List<Constant> constants) {
 
   /**
    * Finds the constants of a statement. Returns empty if it has none, or if it contains something
-   * that this simple reader does not handle: comments, escape sequences, or quotes within quotes.
+   * that this simple scanner does not handle: comments, escape sequences, or quotes within quotes.
    */
   public static Optional<TextConstants> of(String text) {
     ConstantScanner reader = new ConstantScanner(text);
@@ -75,7 +75,9 @@ public record TextConstants(String shape, List<Constant> constants) {
       return offset < text.length() ? text.charAt(offset) : ' ';
     }
 
-    /** Returns false if the statement contains something that this reader does not handle. */
+    /**
+     * Scans the whole statement. Returns false if it contains something that this scanner does not handle.
+     */
     boolean read() {
       while (position < text.length()) {
         char c = text.charAt(position);

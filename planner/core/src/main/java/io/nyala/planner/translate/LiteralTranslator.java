@@ -57,7 +57,9 @@ public final class LiteralTranslator {
     return rex.getValueAs(BigDecimal.class);
   }
 
-  /** Converts an interval from milliseconds whose fraction holds the nanoseconds. */
+  /**
+   * Converts an interval from milliseconds. The decimal places of the argument hold the nanoseconds.
+   */
   private static TimestampValue toInterval(BigDecimal milliseconds) {
     BigDecimal nanos = milliseconds.movePointRight(6).setScale(0, RoundingMode.HALF_UP);
     BigDecimal perSecond = BigDecimal.valueOf(NANOS_PER_SECOND);

@@ -30,9 +30,7 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Translates an expression over the fields of a relational node to one over the columns of a plan
- * node. Calcite's comparisons and logical operators become functions of the registry and special
- * forms. Any other operator becomes the function with its name in lower case.
+ * Translates Calcite's expressions to the expressions of the distributed plan. Calcite's comparisons and logical operators become functions of the function registry or {@link Special} nodes. Any other operator becomes a call of the function with the same name in lower case.
  */
 public final class RexTranslator {
   private static final Literal TRUE = new Literal(DataType.BOOLEAN, true);
@@ -49,7 +47,9 @@ public final class RexTranslator {
     this.builder = builder;
   }
 
-  /** Translates an expression, where columns have the same positions as fields. */
+  /**
+   * Translates an expression for a plan node whose columns are in the same order as the fields of the relational node.
+   */
   public Expression translate(RexNode rex) {
     return translate(rex, IntUnaryOperator.identity());
   }
@@ -135,9 +135,7 @@ public final class RexTranslator {
   }
 
   /**
-   * Marks the calls into which a function was translated with their origin, which is the view or
-   * policy whose text contains the function. Calls that already have an origin, such as its
-   * arguments, are not changed.
+   * Sets the origin of all calls in a translated expression. The origin is the view or policy whose SQL text contains the call. Calls that already have an origin are not changed.
    */
   private static Expression withOrigin(String origin, Expression node) {
     if (origin.isEmpty()
@@ -173,7 +171,7 @@ public final class RexTranslator {
   }
 
   /**
-   * Concatenates strings in groups and then the results of the groups. Each step copies its
+   * Builds the concatenation of many strings as a balanced tree of calls. Each step copies its
    * arguments, so a balanced tree copies less than a chain.
    */
   private static Expression concatenation(List<Expression> texts) {
@@ -207,8 +205,7 @@ public final class RexTranslator {
 
   /**
    * Translates CASE. The branches get the type of the whole expression, because Calcite can have
-   * widened it. If ELSE contains another CASE, its branches are appended, because generated
-   * statements can have thousands of nested ones.
+   * widened it. A CASE in the ELSE branch is merged into the outer CASE, because generated statements can nest thousands of them.
    */
   private static Expression caseForm(DataType type, List<Expression> arguments) {
     List<Expression> typed = new ArrayList<>(arguments);

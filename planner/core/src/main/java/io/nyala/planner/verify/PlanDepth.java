@@ -21,8 +21,7 @@ import org.apache.calcite.rex.RexSubQuery;
  */
 public final class PlanDepth {
   /**
-   * The maximum depth of an expression: a quarter of the depth that overflows a stack of 1 MiB in
-   * interpreted bytecode.
+   * The maximum depth of an expression. Four times this depth overflows a stack of 1 MiB when the JVM runs the recursive code in its interpreter.
    */
   static final int MAX_EXPRESSION_DEPTH = 250;
 
@@ -30,7 +29,7 @@ public final class PlanDepth {
 
   /**
    * The maximum number of subqueries in a SELECT. Each of them becomes a join on top of the others.
-   * This limit is higher than that for the steps of a plan, because some of these joins are merged.
+   * This limit is higher than {@link #MAX_OPERATOR_DEPTH}, because some of these joins are merged.
    */
   private static final int MAX_SUBQUERIES = 500;
 

@@ -25,11 +25,11 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 
 /**
- * Checks the tree after a phase:
+ * Checks these invariants of the relational tree after each optimizer phase:
  *
  * <ul>
  *   <li>The phase has kept the types of the result.
- *   <li>References point to fields of their type.
+ *   <li>Each field reference has the type of the field to which it points.
  *   <li>Every scan is inside a protected scan (a {@link SecureScan}).
  *   <li>Each access decision covers the columns that its scan reads.
  *   <li>Of the user's conditions, only leakproof conjuncts over unmasked columns were pushed into a
@@ -166,7 +166,7 @@ public final class PlanVerifier {
   }
 
   /**
-   * Collects the columns that the scan's own leaf reads. Scans that belong to the policy's
+   * Collects the columns that the {@link StoredScan} of {@code owner} reads. Scans that belong to the policy's
    * subqueries are verified separately.
    */
   private void collectReadColumns(

@@ -79,7 +79,9 @@ final class AppendOnlyFileCopies {
         copiedBytes.remove(fileName(file)); // The file was deleted in the meantime.
       } catch (IOException e) {
         copiedBytes.remove(
-            fileName(file)); // The next attempt reads the length of the copy from HDFS.
+            // Forgets the cached length, so that the next attempt gets the length of the copy from
+            // HDFS.
+            fileName(file));
         throw e;
       }
     }
@@ -192,8 +194,7 @@ final class AppendOnlyFileCopies {
   }
 
   /**
-   * Returns all complete lines that fit into a buffer. A line that is longer than the buffer is
-   * returned alone.
+   * Reads as many complete lines as fit into the buffer, starting at the byte offset {@code from}. The buffer is enlarged if not even one line fits.
    */
   private static byte[] readWholeLines(FileChannel in, long from) throws IOException {
     for (int size = BUFFER_BYTES; ; size *= 2) {

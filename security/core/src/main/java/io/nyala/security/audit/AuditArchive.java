@@ -28,8 +28,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Reads audit records from the files that {@link AuditFile} wrote, in this or in other processes,
- * and from the copies that {@link HdfsAuditCopies} made in HDFS. Files are read line by line,
+ * Reads audit records from files. These are the local files of an {@link AuditFile} of any process, or their copies in HDFS (see {@link HdfsAuditCopies}). Files are read line by line,
  * starting with the newest file. If a file cannot be read, methods throw a {@link NyalaException}
  * with STORAGE_ERROR, whose message is meant for administrators. Thread-safe.
  */
@@ -85,8 +84,8 @@ public final class AuditArchive {
    * Reads all records since a given time, in no particular order. A record that exists both on the
    * local disk and in HDFS is read twice.
    *
-   * @param reader returns false to stop reading
-   * @return whether the reader accepted all records
+   * @param reader receives each record, and returns false to stop reading
+   * @return false if {@code reader} stopped the reading
    */
   public boolean read(Instant since, Predicate<JsonNode> reader) {
     for (FileStatus file : listFilesSince(since)) {
@@ -156,8 +155,7 @@ public final class AuditArchive {
   }
 
   /**
-   * Passes the lines of a file to the reader. Returns whether the reader accepted all lines. A file
-   * that was deleted in the meantime has no lines.
+   * Passes each line of a file to {@code reader} until {@code reader} returns false. Returns true if the end of the file was reached. A file that was deleted in the meantime is treated as empty.
    */
   private boolean read(FileStatus file, Predicate<String> reader) {
     // A killed process may have written half a character, which Files.newBufferedReader rejects.
@@ -222,8 +220,7 @@ public final class AuditArchive {
   }
 
   /**
-   * Creates the error for a file or directory that cannot be read. The message omits the cause,
-   * which is only logged, because the cause contains names of hosts and accounts.
+   * Creates the error for a file or directory that cannot be read. The cause can contain names of hosts and accounts, so it is logged but left out of the message.
    */
   private static NyalaException unreadableError(Path location, Exception cause) {
     boolean local = "file".equals(location.toUri().getScheme());

@@ -84,8 +84,7 @@ public final class AuditFile implements AuditLog, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * An element of the queue: a record, or a latch for a caller that waits until all previous
-   * records are written.
+   * An element of the queue. It holds either an audit record or a latch. A flushing caller waits on the latch until all earlier records are written.
    */
   private record QueueItem(@Nullable AuditRecord entry, @Nullable CountDownLatch flushLatch) {}
 
@@ -189,7 +188,7 @@ public final class AuditFile implements AuditLog, AutoCloseable {
   }
 
   /**
-   * Waits until all records that were accepted before are written.
+   * Waits until all records that were queued before this call are written.
    *
    * @return false if that took longer than the limit
    */
@@ -219,8 +218,8 @@ public final class AuditFile implements AuditLog, AutoCloseable {
       }
       enqueueBlocking(entry);
     }
-    // The writer may have stopped between the check of {@code closed} and the insertion. Entries
-    // that are still in the queue were not written.
+    // The writer thread may have stopped after "closed" was checked and before the entry was
+    // queued. If the entry is still in the queue, it was not written.
     if (closed && queue.remove(entry)) {
       throw auditUnavailable("The audit log is closed, so all access is denied.");
     }

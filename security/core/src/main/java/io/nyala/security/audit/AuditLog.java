@@ -4,7 +4,7 @@ package io.nyala.security.audit;
 @FunctionalInterface
 public interface AuditLog {
   /**
-   * Accepts a record or throws. The caller must not allow anything that could not be recorded.
+   * Accepts a record or throws. If this method throws, the caller must deny the access.
    *
    * @throws io.nyala.spi.error.NyalaException POLICY_UNAVAILABLE if the record cannot be accepted
    */

@@ -7,7 +7,9 @@ import java.util.List;
 
 /** Defines the columns of {@code sys.audit}. Each row of this table is one audit record. */
 public final class AuditTable {
-  /** The columns. Their names equal those of the JSON members, regardless of case. */
+  /**
+   * The columns of the table. Each is named after a JSON field of the audit events, ignoring case.
+   */
   public static final List<Column> COLUMNS =
       List.of(
           column("evttime", "timestamp", "time of the event, in UTC"),

@@ -19,7 +19,9 @@ final class ReverseLineReader implements AutoCloseable {
 
   private byte[] bytes = new byte[0];
 
-  /** Number of bytes in {@link #bytes} that do not belong to a returned line. */
+  /**
+   * Number of bytes at the start of {@link #bytes} that {@link #next} has not returned yet.
+   */
   private int unreadBytes;
 
   /**

@@ -4,8 +4,7 @@ package io.nyala.security.audit;
 enum StatementText {
   NONE,
   /**
-   * Records the text without string literals, numbers and comments, because these may be values
-   * that policies hide.
+   * Records the text without string literals, numbers and comments, because they may contain values that row filters or masks hide.
    */
   REDACTED,
   FULL;

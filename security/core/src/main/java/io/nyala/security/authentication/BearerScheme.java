@@ -113,7 +113,8 @@ public final class BearerScheme implements HttpScheme {
       }
       return new Accepted(
           new Proof(Authority.JWT, user), Optional.empty(), claims.getExpirationTime().toInstant());
-      // The client may be told the reason, because expiry is checked only after the signature.
+      // The client may learn that the token has expired, because the signature was verified before
+      // the expiry was checked.
     } catch (ExpiredJWTException e) {
       throw new RefusedException(
           "the token has expired", "the token has expired; request a new one");

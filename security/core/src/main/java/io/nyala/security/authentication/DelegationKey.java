@@ -11,8 +11,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Reads the key of delegation tokens. Anyone who has this key can log in as any user. It must
- * therefore differ from the key that signs access decisions, which executors can read.
+ * Reads the key of delegation tokens. Anyone who has this key can log in as any user. Executors can read the key that signs access decisions, so the two keys must differ.
  */
 public final class DelegationKey {
   private DelegationKey() {}

@@ -21,10 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues and checks delegation tokens, with which a job logs in for the user who obtained them. The
- * tokens have Hadoop's format. The secret of a token is a MAC of its identifier under a key that
- * all coordinators have, so that no coordinator stores secrets. A shared register records which
- * tokens are valid and until when. Thread-safe.
+ * Issues and checks delegation tokens in Hadoop's format. A job uses a token to log in on behalf of the user who obtained it. The secret of a token is a MAC of the token's identifier. All coordinators share the MAC key, so they need not store the secrets. The shared {@link Register} records which tokens are valid and until when. Thread-safe.
  */
 public final class DelegationTokens {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationTokens.class);
@@ -85,7 +82,7 @@ public final class DelegationTokens {
   /**
    * Issues a new token.
    *
-   * @param owner the user as whom the token logs in
+   * @param owner the user that the token authenticates
    * @param renewer short name of the only user who may renew the token
    * @return the token in its text form
    * @throws NyalaException QUEUE_FULL if the owner has too many tokens
@@ -161,7 +158,7 @@ public final class DelegationTokens {
   }
 
   /**
-   * Returns the owner of a token, in the text form of a {@link TokenHolder}. The client presents
+   * Returns the owner of a token, formatted by {@link TokenHolder#toString}. The client presents
    * the whole token, including its secret.
    *
    * @throws NyalaException AUTHENTICATION_FAILED if the token is forged or not valid
@@ -171,7 +168,7 @@ public final class DelegationTokens {
   }
 
   /**
-   * Returns the owner of the token with this identifier, in the text form of a {@link TokenHolder}.
+   * Returns the owner of the token with this identifier, formatted by {@link TokenHolder#toString}.
    * The caller must check that the client knows the token's secret.
    *
    * @throws NyalaException AUTHENTICATION_FAILED if the token is not valid

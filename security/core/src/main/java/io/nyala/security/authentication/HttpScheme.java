@@ -60,7 +60,7 @@ public interface HttpScheme {
     }
 
     /**
-     * @param hint what the owner of valid credentials can do about the refusal
+     * @param hint advice for the client on how to fix the refusal; it must be safe to disclose
      */
     RefusedException(String message, @Nullable String hint) {
       super(message);

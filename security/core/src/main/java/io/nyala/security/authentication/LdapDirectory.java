@@ -31,8 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks names and passwords with an LDAP directory. It searches the entry of the user, binds as
- * that entry, and looks up its groups if the configuration requires some. Each check uses its own
+ * Checks names and passwords with an LDAP directory. A check searches for the user's entry and binds as that entry. If the configuration requires membership in a group, the check also looks up the user's groups. Each check uses its own
  * connection, so that no bind is reused. Thread-safe.
  */
 public final class LdapDirectory {

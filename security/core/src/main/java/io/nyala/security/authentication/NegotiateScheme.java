@@ -12,7 +12,7 @@ import org.ietf.jgss.GSSException;
  * Authenticates Kerberos clients by the HTTP scheme {@code Negotiate} (SPNEGO).
  *
  * <p>Hive's driver requests a ticket for the service's own principal, while browsers and curl
- * request one for {@code HTTP/host}. Each acceptor is therefore tried. Hive's driver also sends a
+ * request one for {@code HTTP/host}. This class therefore has one {@link SpnegoAcceptor} per principal and tries each of them. Hive's driver also sends a
  * colon before the token, and sends the Kerberos token without SPNEGO.
  */
 public final class NegotiateScheme implements HttpScheme {
@@ -51,8 +51,8 @@ public final class NegotiateScheme implements HttpScheme {
         SpnegoAcceptor.Accepted accepted = acceptor.accept(token);
         return new Accepted(new Proof(Authority.KERBEROS, accepted.principal()), accepted.reply());
       } catch (GSSException e) {
-        // Keeps an error about the ticket's validity period, because it is more useful than the
-        // error that the ticket is for another principal.
+        // If an acceptor has reported that the ticket is expired or not yet valid, keeps that
+        // error. It is more useful than another acceptor's error about the wrong principal.
         if (refusal == null || TicketTime.reasonOf(refusal).isEmpty()) {
           refusal = e;
         }

@@ -34,7 +34,7 @@ public final class SessionCookie {
   }
 
   /**
-   * Issues a cookie that is valid only for the same address.
+   * Issues a cookie that is valid only for requests from {@code address}.
    *
    * @param proofExpiry when the proof of identity expires; the cookie expires then at the latest
    */

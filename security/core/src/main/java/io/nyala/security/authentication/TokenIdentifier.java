@@ -12,7 +12,9 @@ import org.apache.hadoop.security.token.delegation.AbstractDelegationTokenIdenti
  * user who obtained the token, and the times of issue and final expiry.
  */
 final class TokenIdentifier extends AbstractDelegationTokenIdentifier {
-  /** The kind of token for which Hive's drivers look. */
+  /**
+   * The token kind by which Hive's JDBC drivers recognize a delegation token.
+   */
   static final Text KIND = new Text("HIVE_DELEGATION_TOKEN");
 
   /** Creates an empty identifier, which is then read from a stream. */

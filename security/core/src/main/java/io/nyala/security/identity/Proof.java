@@ -1,13 +1,14 @@
 package io.nyala.security.identity;
 
 /**
- * Holds an authenticated name and the authority that has verified it, but no credential. Only code
- * that has checked a credential may create one.
+ * Holds an authenticated name and the authority that has verified it, but no credential. Only code that has checked a credential may create an instance.
  *
  * @param name a Kerberos principal with realm, or a user name
  */
 public record Proof(Authority authority, String name) {
-  /** Authorities that can prove a name. */
+  /**
+   * The mechanisms that can authenticate a name.
+   */
   public enum Authority {
     KERBEROS,
     LDAP,

@@ -11,9 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Returns groups by Hadoop's group mapping ({@code hadoop.security.group.mapping} and {@code
- * hadoop.user.group.static.mapping.overrides}). Hadoop caches them. If the cluster does not
- * configure the duration, groups are cached for two seconds instead of Hadoop's five minutes,
- * because users who leave a group must lose its rights.
+ * hadoop.user.group.static.mapping.overrides}). Hadoop caches them. Unless the cluster configures the cache duration, it is two seconds instead of Hadoop's five minutes, so that a user who leaves a group quickly loses the group's rights.
  */
 public final class HadoopGroups implements GroupProvider {
   private static final Logger log = LoggerFactory.getLogger(HadoopGroups.class);

@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PrincipalMapping {
   /**
-   * Matches a rule at the start of a text. As in Hadoop's {@code KerberosName}, the slash before
-   * {@code L} may be the one that ends the replacement, {@code DEFAULT} may be followed by an
-   * {@code L} without effect, and patterns may contain spaces.
+   * Matches one rule at the start of a string. The syntax follows Hadoop's {@code KerberosName} in three details. The slash that ends the replacement can also serve as the slash before the lower-case flag {@code L}. {@code DEFAULT} may be followed by an {@code L}, which has no effect. Patterns may contain spaces.
    */
   private static final Pattern RULE =
       Pattern.compile(

@@ -17,9 +17,9 @@ public final class SpnegoAcceptor {
   private static final String KERBEROS_OID = "1.2.840.113554.1.2.2";
 
   /**
-   * The proved identity of the client.
+   * The authenticated identity of the client.
    *
-   * @param principal with realm
+   * @param principal the client's principal, including its realm
    * @param reply token for {@code WWW-Authenticate}, in Base64
    */
   public record Accepted(String principal, Optional<String> reply) {}

@@ -28,7 +28,7 @@ public final class UserIdentities {
   }
 
   /**
-   * Creates an instance as the site file configures it.
+   * Creates an instance from the settings in {@code nyala-site.xml}.
    *
    * @param hadoop configuration of Hadoop's group mapping and of its proxy users
    * @param ownRealm realm of the process's own principal
@@ -44,7 +44,7 @@ public final class UserIdentities {
   }
 
   /**
-   * Returns the source of groups that the site file selects.
+   * Returns the source of groups that is configured in {@code nyala-site.xml}.
    *
    * @param hadoop configuration of Hadoop's group mapping
    */
@@ -64,7 +64,7 @@ public final class UserIdentities {
   /**
    * Returns the identity for a Kerberos principal. Called once per session.
    *
-   * @param principal as proved by the handshake, {@code alice@REALM}
+   * @param principal the principal that the handshake authenticated, such as {@code alice@REALM}
    * @param clientAddress textual IP address
    * @throws NyalaException AUTHENTICATION_FAILED if the principal is not mapped, or a name is not
    *     safe
@@ -75,7 +75,7 @@ public final class UserIdentities {
   }
 
   /**
-   * Returns the identity for a proved name.
+   * Returns the identity for an authenticated name.
    *
    * @throws NyalaException AUTHENTICATION_FAILED if the name belongs to no user, or is not safe
    */
@@ -89,7 +89,8 @@ public final class UserIdentities {
             ? TokenHolder.parse(proof.name())
             : new TokenHolder(
                 proof.name(),
-                // Only the names from tokens are parsed; other names may contain any text.
+                // Only a name from a delegation token has the form "user via realUser" and is
+                // parsed. Other names are used unchanged.
                 proof.name());
     String user = holder.user();
     if (!SafeNames.isSafe(user)) {
@@ -151,7 +152,7 @@ public final class UserIdentities {
   }
 
   /**
-   * Returns the same user with the current groups, which the group mapping may cache.
+   * Returns the identity with its groups looked up again. The group mapping may answer from its cache.
    *
    * @throws NyalaException AUTHENTICATION_FAILED if the groups cannot be looked up, because the
    *     user's rights are not known then

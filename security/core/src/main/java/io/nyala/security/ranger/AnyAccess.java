@@ -33,10 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ranger's engine offers the access type {@code _any} for this check, but respects a denial only
  * if the denial covers every access type. An object would therefore be visible if one policy allows
- * SELECT and another policy denies SELECT. If any policy contains denials, this class makes
- * additional requests: at least one specific access type must be allowed, either on the object or
- * on a sample of its contents. The samples are the tables, columns and functions that appear in
- * policies.
+ * SELECT and another policy denies SELECT. If any policy contains denials, this class makes additional requests to Ranger's engine. At least one specific access type must be allowed, either on the object or
+ * on a sample of its contents. The sample objects are derived from the names of tables, columns and functions in the policies.
  */
 final class AnyAccess {
   /**
@@ -45,12 +43,14 @@ final class AnyAccess {
    */
   private static final String ANY_NAME = "\uE000";
 
-  /** Map key for names that are patterns. */
+  /**
+   * The map key that is used instead of a name if the name contains wildcards.
+   */
   private static final String PATTERN_KEY = "*";
 
   private static final String SELECT = "select";
 
-  /** Asks the engine for one access type on exactly one object. */
+  /** Asks Ranger's policy engine to evaluate one access type on exactly one object. */
   interface EngineQuery {
     Decision ask(SecurableObject object, String access);
   }
@@ -59,7 +59,7 @@ final class AnyAccess {
   private final Set<String> accessTypes;
 
   /**
-   * Samples of the objects that appear in policies, by database. Patterns of databases have the key
+   * Samples of the objects that appear in policies, by database. Database names with wildcards are stored under the key
    * {@link #PATTERN_KEY}.
    */
   private final Map<String, Set<SampleObject>> samplesByDatabase = new HashMap<>();
@@ -82,7 +82,7 @@ final class AnyAccess {
   }
 
   /**
-   * @param policies all policies as the engine gets them, including tag-based ones
+   * @param policies all policies that are passed to Ranger's engine, including tag-based ones
    * @param tags null if there are no tag-based policies
    */
   AnyAccess(
@@ -172,7 +172,9 @@ final class AnyAccess {
     return name.contains("*") || name.contains("?") ? PATTERN_KEY : name;
   }
 
-  /** Returns a name that matches the given pattern and hardly any other pattern. */
+  /**
+   * Builds a sample name from a pattern by replacing its wildcards with {@link #ANY_NAME}. The name matches this pattern, but is unlikely to match an unrelated pattern.
+   */
   private static String sampleName(String name) {
     return name.replace("*", ANY_NAME).replace("?", ANY_NAME);
   }

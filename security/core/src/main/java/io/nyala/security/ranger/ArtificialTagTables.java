@@ -21,12 +21,11 @@ import org.apache.ranger.plugin.util.ServiceTags;
 /**
  * Artificial tables with which the policies of a single tag can be evaluated. Ranger's engine
  * evaluates only resources, not tags. Each tag that appears in a policy or in the tag store
- * therefore gets an artificial table that has only this tag. The tables are in a database whose
- * name no real database can have.
+ * therefore gets an artificial table that has only this tag. The tables belong to a database whose name is not valid for real databases.
  *
  * @param policyIds ids of the tag-based policies
  * @param names tags that have an artificial table
- * @param patterns patterns of tags in policies; they can match tags that have no such table
+ * @param patterns tag names with wildcards that appear in policies; they can match tags that have no artificial table
  */
 record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern> patterns) {
   private static final String DATABASE = "/tag";
@@ -98,7 +97,7 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
   }
 
   /**
-   * Returns a column of the tag's artificial table. Requests to the engine use it in place of a
+   * Returns a column of the tag's artificial table. Requests to Ranger's engine use it in place of a
    * real column that has the tag.
    */
   static ColumnObject probeColumn(String tag, String column) {
@@ -110,8 +109,7 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
   }
 
   /**
-   * Returns whether a tag matches a pattern in a policy but has no artificial table, so that the
-   * engine cannot evaluate it.
+   * Returns whether Ranger's engine cannot evaluate a tag. This is the case if the tag matches a wildcard pattern in a policy but has no artificial table.
    */
   boolean isUndecidable(String tag) {
     return !hasTable(tag) && patterns.stream().anyMatch(each -> each.matcher(tag).matches());

@@ -135,7 +135,7 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
     return Optional.empty();
   }
 
-  /** Evaluates the masks of a column; null if the engine gives no answer. */
+  /** Evaluates the masks of a column; null if Ranger's engine returns no result. */
   private static @Nullable RangerAccessResult evaluateMask(
       PolicyEngine engine, AccessContext context, ColumnObject probe) {
     try {

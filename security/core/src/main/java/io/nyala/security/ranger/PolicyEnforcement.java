@@ -23,8 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines everything that a coordinator needs to enforce policies: the download, the engine, the
- * signatures and the audit log, as the site file configures them. Open one instance per process and
+ * Combines everything that a coordinator needs to enforce policies: the policy download, Ranger's policy engine, the signing of decisions, and the audit log. The settings come from {@code nyala-site.xml}. Open one instance per process and
  * close it last.
  */
 public final class PolicyEnforcement implements AutoCloseable {
@@ -126,9 +125,7 @@ public final class PolicyEnforcement implements AutoCloseable {
   }
 
   /**
-   * Returns what a coordinator's status page shows about policies: their version, and the ids of
-   * policies that cannot be evaluated completely. Such policies grant nothing, and everything that
-   * they restrict is denied.
+   * Returns the policy information for a coordinator's status page. It consists of the policy version and the ids of policies that cannot be evaluated completely. These policies grant nothing, and their restrictions become denials.
    */
   public Map<String, Object> status() {
     List<Long> unevaluableIds =

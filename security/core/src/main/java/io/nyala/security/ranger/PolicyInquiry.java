@@ -40,7 +40,7 @@ import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates draft policies or policies of the past. The decisions equal those that coordinators
+ * Answers questions such as "may this user read that table?" under draft policies or under an earlier version of the policies. The decisions equal those that coordinators
  * would make with these policies. The caller closes the inquiry after the last question.
  */
 public final class PolicyInquiry implements AutoCloseable {
@@ -60,8 +60,7 @@ public final class PolicyInquiry implements AutoCloseable {
    *
    * @param policySet policies; the inquiry takes ownership of them
    * @param time time for which validity schedules are evaluated
-   * @throws IllegalArgumentException if these policies cannot be enforced, so that coordinators
-   *     would deny everything
+   * @throws IllegalArgumentException if these policies cannot be enforced; coordinators would deny all access under them
    */
   public static PolicyInquiry of(PolicySet policySet, Instant time) {
     Set<RangerRole> roles = new HashSet<>();
@@ -86,7 +85,7 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * The answer to a question.
+   * The answer to a question about an access or a statement.
    *
    * @param policyId the policy that decided, -1 if none did
    * @param rowFilter condition for the rows that the user sees; null for all rows
@@ -197,9 +196,8 @@ public final class PolicyInquiry implements AutoCloseable {
   /**
    * A user, group or role to which policies grant or deny access.
    *
-   * @param effect {@code allowed}, {@code denied}, or {@code conditional} if the result depends on
-   *     more than the name
-   * @param policyId the policy that decides, -1 if the engine does not report it
+   * @param effect {@code allowed}, {@code denied}, or {@code conditional} if the result depends on more than the name, for example on a policy condition
+   * @param policyId the policy that decides, -1 if Ranger's engine does not report it
    * @param rowFilter condition for the visible rows of a table; null for all rows
    * @param masks expressions that replace columns of a table, by column name
    */
@@ -212,8 +210,7 @@ public final class PolicyInquiry implements AutoCloseable {
 
   /**
    * Returns all users, groups and roles that appear in policies for an access type on an object.
-   * For a table, the result contains only the masks of columns that policies or tags list by name.
-   * To get a mask that applies by a pattern, pass the column as the object.
+   * For a table, masks are reported only for the columns that a policy or tag lists by name. To find a mask that matches a column through a wildcard, pass that column as the object.
    *
    * @param groups returns the groups of a user
    */
@@ -269,7 +266,7 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns the column itself, or the columns of a table that mask policies or tags list by name.
+   * Returns the columns whose masks are reported for an object. For a column, this is the column itself. For a table, these are the columns that a mask policy or a tag lists by name.
    */
   private List<String> columns(SecurableObject object) {
     if (object instanceof ColumnObject column) {
@@ -335,8 +332,7 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns the ids of the policies on an object that apply to a user, to one of the user's groups
-   * or roles, or to everybody. Includes the policies of the object's tags.
+   * Returns the ids of the policies that cover both the object and the user. A policy covers the user by name, through a group or role, or by applying to everybody. Includes the policies of the object's tags.
    */
   public List<Long> findPoliciesNaming(String user, Set<String> groups, SecurableObject object) {
     UserIdentity identity = new UserIdentity(user, user, groups, "");

@@ -22,9 +22,7 @@ import org.slf4j.LoggerFactory;
  * thread of its own.
  *
  * <p>After a failed poll the last policies stay in force, unless they were last confirmed longer
- * ago than {@code maxStaleness}. The time of the last confirmation survives restarts. Before the
- * first policies, and after a download that cannot be enforced, no policies are in force and
- * everything is denied.
+ * ago than {@code maxStaleness}. The time of the last confirmation survives restarts. No policies are in force, and all access is denied, until the first policies are loaded and whenever the downloaded policies cannot be enforced.
  */
 final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PolicyRefresher.class);
@@ -166,7 +164,8 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
       cache.write(content);
     } catch (IOException e) {
       log.warn("The policy cache cannot be written: {}", e.getMessage());
-      cache.delete(); // The cache file still has the old policies.
+      // Deletes the cache file, because it still contains the outdated policies.
+      cache.delete();
     }
   }
 }

@@ -18,7 +18,7 @@ import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
 
 /**
- * Privileges and roles, for the SQL statements that change and show them. Changes, and lookups
+ * Reads and changes privileges and roles for SQL statements such as GRANT, REVOKE and SHOW GRANT. Changes, and lookups
  * about other users, are sent to the policy admin on behalf of the user; the policy admin decides
  * whether the user may do this. Grants are listed from the policies in force on this coordinator.
  * Thread-safe.
@@ -54,7 +54,7 @@ public final class PrivilegeStore {
    * Creates a role.
    *
    * @throws NyalaException ACCESS_DENIED; DDL_FAILED if the role exists; POLICY_UNAVAILABLE if the
-   *     policy admin cannot be reached, which also applies to the other methods that call it
+   *     policy admin cannot be reached (as in every method that sends a request to it)
    */
   public void createRole(UserIdentity actingUser, String role) {
     RangerRole created = new RangerRole();
@@ -95,7 +95,7 @@ public final class PrivilegeStore {
     return names;
   }
 
-  /** Returns whether the user is an administrator of the policy admin, who may see everything. */
+  /** Returns whether the user is an administrator of the policy admin. Administrators may see all roles and privileges. */
   public boolean isAdministrator(UserIdentity actingUser) {
     try {
       roles(actingUser);
@@ -227,7 +227,7 @@ public final class PrivilegeStore {
   }
 
   /**
-   * Returns the roles of which a grantee is a direct member. The caller has checked that the user
+   * Returns the roles of which a grantee is a direct member. The caller must first check that the user
    * may see them.
    */
   public Set<String> directRolesOf(Grantee grantee) {

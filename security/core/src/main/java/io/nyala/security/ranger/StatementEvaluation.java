@@ -9,7 +9,7 @@ import java.util.Set;
  * policies. The policy admin needs a coordinator for this, because only coordinators have the
  * definitions of tables and views. Sent as JSON.
  *
- * @param id identifies the question in the answer
+ * @param id identifies this request, so that the answers can be matched to it
  * @param policies sets of policies; each statement is evaluated under each of them
  */
 public record StatementEvaluation(String id, List<PolicySet> policies, List<Question> questions) {

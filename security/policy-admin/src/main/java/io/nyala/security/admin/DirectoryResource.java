@@ -34,7 +34,7 @@ import org.apache.ranger.plugin.util.ServiceDefUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST interface for requests that concern several services: short lists of services and zones, the
+ * REST interface for requests that concern several services: the ids and names of services and zones, the
  * policies of a resource, the list of plugins, and maintenance of the store.
  */
 @Path("/service/public/v2/api")

@@ -28,7 +28,7 @@ public final class EvaluationResource {
   }
 
   /**
-   * Returns the next question and reserves it for this coordinator. Status 204 means that there is
+   * Returns the next request to evaluate statements, and reserves it for this coordinator. Status 204 means that there is
    * none.
    */
   @POST

@@ -58,7 +58,7 @@ public final class ExchangeResource {
   }
 
   /**
-   * Imports the policies of a file; either all or none. Existing policies are replaced.
+   * Imports the policies of a file in one transaction. Existing policies are replaced.
    *
    * @param override whether to delete all other policies of the same services
    */

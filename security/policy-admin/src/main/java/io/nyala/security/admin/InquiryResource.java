@@ -55,8 +55,7 @@ public final class InquiryResource {
   private static final int MAX_STATEMENTS = 100;
 
   /**
-   * Maximum number of distinct requests from the audit log that are evaluated again. This takes
-   * some seconds.
+   * Maximum number of distinct requests from the audit log that are evaluated under a draft. Evaluating this many takes a few seconds.
    */
   private static final int MAX_AUDITED_REQUESTS = 100_000;
 
@@ -111,9 +110,9 @@ public final class InquiryResource {
   /**
    * Questions that are evaluated under the current policies and under a draft.
    *
-   * @param drafts policies that are created, or replace those with the same id or name
+   * @param drafts policies of the draft; each replaces the policy with the same id or name, or is added if there is none
    * @param deleted ids of policies that the draft deletes
-   * @param auditDays number of days whose recorded requests are evaluated too; 0 for none
+   * @param auditDays number of past days for which the requests in the audit log are also evaluated; 0 for none
    */
   record Evaluation(
       String service,
@@ -309,8 +308,7 @@ public final class InquiryResource {
   }
 
   /**
-   * A user, group or role that had or was denied access, and the policy that decided, as that
-   * policy was at the requested time.
+   * A user, group or role that was granted or denied access at the requested time, with the version of the deciding policy at that time.
    */
   record Right(Holder holder, @Nullable RangerPolicy policy) {}
 
@@ -350,7 +348,8 @@ public final class InquiryResource {
   private Instant parseTime(@Nullable String time) {
     try {
       Instant instant = time == null || time.isBlank() ? clock.instant() : Instant.parse(time);
-      return Instant.ofEpochMilli(instant.toEpochMilli()); // The audit log has the same precision.
+      // Truncates to milliseconds, which is the precision of the audit log.
+      return Instant.ofEpochMilli(instant.toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
       throw PolicyAdminException.invalid(
           "time: " + time + " does not have the form 2026-01-31T12:00:00Z");
@@ -365,7 +364,9 @@ public final class InquiryResource {
     return byId;
   }
 
-  /** One state of a policy. The state of a deletion holds the policy as it was before. */
+  /**
+   * One version of a policy in its history. If the action is a deletion, {@code policy} is the last version before it.
+   */
   record State(
       long version, Revision.Action action, String author, String time, RangerPolicy policy) {
     static State of(Revision revision) {
@@ -379,7 +380,7 @@ public final class InquiryResource {
   }
 
   /**
-   * Returns every state that a policy had, with its author and time. Works for deleted policies
+   * Returns every version of a policy, with its author and time. Works for deleted policies
    * too.
    */
   @GET
@@ -393,13 +394,12 @@ public final class InquiryResource {
    * The explanation of a recorded decision.
    *
    * @param entry the audit record
-   * @param policies the policies on the resource that list the user or one of the user's groups or
-   *     roles, as they were at the time of the decision
+   * @param policies the policies that cover the resource and apply to the user directly or through a group or role, in their versions at the time of the decision
    */
   record Explanation(JsonNode entry, List<Answer> answers, List<RangerPolicy> policies) {}
 
   /**
-   * Explains the decision with the given audit id. The user is evaluated with the current groups.
+   * Explains the decision with the given audit id. The evaluation uses the user's current groups, not those at the time of the decision.
    */
   @GET
   @Path("/explain/{audit}")

@@ -116,7 +116,7 @@ final class JsonBodies implements MessageBodyReader<Object>, MessageBodyWriter<O
   }
 
   /**
-   * Returns a description of the problem. Jackson's own message would contain names of our classes.
+   * Returns a description of the problem. Jackson's own message would contain names of internal Java classes.
    */
   private static String describeProblem(JsonProcessingException failure) {
     if (!(failure instanceof JsonMappingException mappingError)) {

@@ -14,7 +14,9 @@ record Search(SearchFilter filter, int startIndex, int pageSize) {
   /** Query parameters of every list, for {@link ReadsParameters}. */
   static final String PAGE_PARAMETERS = "sortBy,sortType,startIndex,pageSize";
 
-  /** Query parameters that select policies, besides the service, for {@link ReadsParameters}. */
+  /**
+   * Query parameters that filter policies, for {@link ReadsParameters}. The parameter for the service name is not included.
+   */
   static final String POLICY_PARAMETERS =
       "policyName,policyNamePartial,policyType,zoneName,user,group,role,isEnabled,"
           + "resource:database,resource:table,resource:column,resource:udf,resource:url";

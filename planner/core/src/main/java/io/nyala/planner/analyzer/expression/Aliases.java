@@ -8,7 +8,9 @@ import java.util.Set;
 import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
-/** The aliases of the SELECT list, for the clauses that may refer to them. */
+/**
+ * The column aliases of a SELECT list. Clauses such as ORDER BY and HAVING use them to resolve names.
+ */
 public final class Aliases {
   /** For clauses that cannot refer to aliases. */
   public static final Aliases NONE = new Aliases(Map.of(), Order.NEVER);
@@ -34,7 +36,9 @@ public final class Aliases {
     this.order = order;
   }
 
-  /** Returns whether aliases apply only to names that no column of FROM has. */
+  /**
+   * Returns whether an alias is used only if FROM has no column with that name.
+   */
   boolean isFallback() {
     return order == Order.LAST;
   }

@@ -57,7 +57,7 @@ public final class CallBuilder {
   private final String origin;
   private final ComparisonBuilder comparisons;
 
-  /** Creates a builder for the calls that are analysed in the given environment. */
+  /** Creates a builder for the calls that are analysed in the given analysis context. */
   public CallBuilder(AnalysisContext environment) {
     this.functions = environment.functions();
     this.builder = environment.rexBuilder();
@@ -119,8 +119,7 @@ public final class CallBuilder {
   }
 
   /**
-   * Describes an argument for the choice of the overload. An overload can depend on the argument's
-   * type and, for example for the scale of ROUND, on the value of a constant.
+   * Describes an argument for overload resolution. The description has the argument's type and, for a constant, its value. For example, the result type of ROUND depends on the value of its scale argument.
    */
   static Expression describeArgument(RexNode node) {
     if (node instanceof RexLiteral literal && !literal.isNull()) {

@@ -96,8 +96,7 @@ final class ComparisonBuilder {
   }
 
   /**
-   * Returns the operand in the form in which it is compared with {@code other}. The result is empty
-   * if the operand is a constant that no value of {@code other}'s type equals.
+   * Converts a constant operand for the comparison with {@code other}; other operands are returned unchanged. Returns empty if no value of {@code other}'s type can equal the constant.
    */
   private Optional<RexNode> convertForComparison(RexNode other, RexNode operand) {
     if (!(operand instanceof RexLiteral literal)
@@ -170,8 +169,7 @@ final class ComparisonBuilder {
   }
 
   /**
-   * Converts a string constant that is a BETWEEN bound of a CHAR column to CHAR, so that trailing
-   * blanks are ignored.
+   * If the tested value is a CHAR column and the BETWEEN bound is a string constant, converts the bound to CHAR. Trailing blanks are then ignored.
    */
   private RexNode convertBound(RexNode value, RexNode bound) {
     boolean isCharColumn = CallBuilder.type(value).kind() == TypeKind.CHAR && isColumn(value);
@@ -253,8 +251,7 @@ final class ComparisonBuilder {
   }
 
   /**
-   * Returns the common type of all compared values that are not literals, if it is an exact numeric
-   * type and every literal converts to it without loss. Then the column needs no cast, and file
+   * Returns the type of the non-literal values if the comparison can use that type. It must be an exact numeric type, and every literal must convert to it without loss. The column then needs no cast, and file
    * readers can use the comparison to skip data.
    */
   private Optional<DataType> narrowedType(List<RexNode> values) {

@@ -41,7 +41,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Analyses expressions over one row: resolves names, chooses function overloads and adds implicit
+ * Analyses expressions against the input columns of a {@link Scope}: resolves names, chooses function overloads and adds implicit
  * casts. Each clause has its own instance, which collects in {@link #uses()} the columns on which
  * the expressions depend.
  */
@@ -124,8 +124,7 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Returns, by field position, the column name that the SQL text used most recently for that
-   * field. Used in error messages.
+   * Returns a map from field position to the most recent column reference to that field in the SQL text. Error messages use it.
    */
   public Map<Integer, SqlExpression.ColumnName> named() {
     return columnNamesByField;
@@ -322,9 +321,7 @@ public final class ExpressionAnalyzer {
   /**
    * Resolves a column name that has no struct fields after it.
    *
-   * @param isUnqualified whether the text gives the column without a relation. In the definition of
-   *     a new view the relation's name is then added, because other relations may get a column of
-   *     the same name later
+   * @param isUnqualified whether the text gives the column without a relation. If so, the stored text of a new view gets the relation's name as a qualifier, because a column of the same name may later be added to another relation.
    */
   private RexNode plainColumn(SqlExpression.ColumnName name, boolean isUnqualified) {
     if (groupsBySets() && name.parts().equals(List.of("grouping__id"))) {

@@ -15,12 +15,13 @@ final class ExpressionGrowth {
   /** Number of nodes up to which an expression is always accepted. */
   private static final long ALWAYS_ACCEPTED_NODES = 1_000_000;
 
-  /** Maximum number of nodes of a larger expression per node of its syntax tree. */
+  /**
+   * Above {@link #ALWAYS_ACCEPTED_NODES}, an expression may have at most this many nodes per node of its syntax tree.
+   */
   private static final long MAX_GROWTH_FACTOR = 100;
 
   /**
-   * The size of an expression is cached from this number of nodes on. Smaller expressions are
-   * counted again.
+   * Minimum number of nodes for which the size of an expression is cached. Smaller expressions are counted again each time.
    */
   private static final long MIN_NODES_TO_CACHE_SIZE = 16;
 
@@ -28,8 +29,7 @@ final class ExpressionGrowth {
   private long sourceNodeCount;
 
   /**
-   * Checks the size of the expression that one node of the syntax tree was translated to, and
-   * returns the expression unchanged.
+   * Checks the size of a translated expression, and returns the expression unchanged. Call it once for each node of the syntax tree.
    *
    * @throws NyalaException STATEMENT_TOO_LARGE
    */

@@ -7,7 +7,9 @@ import java.math.BigDecimal;
 import java.util.Optional;
 import org.apache.calcite.rex.RexLiteral;
 
-/** Reads literals of the relational tree that {@link LiteralConversion} can convert. */
+/**
+ * Converts Calcite's literals to {@link Literal} values, for the types that {@link LiteralConversion} supports.
+ */
 final class LiteralReader {
   private LiteralReader() {}
 

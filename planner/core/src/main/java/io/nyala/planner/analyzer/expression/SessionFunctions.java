@@ -14,7 +14,7 @@ final class SessionFunctions {
   private SessionFunctions() {}
 
   /**
-   * Returns the value of a call; empty for other functions.
+   * Returns the value of a call; empty if the function is not a session function.
    *
    * @param rights identifies whether the call is in the user's statement, a view or a policy. Under
    *     impersonation, {@code logged_in_user()} returns the authenticated user only in the user's

@@ -33,13 +33,21 @@ record TableFunctionPlan(
     List<String> names,
     ColumnSource columnSource) {
   private enum ColumnSource {
-    /** The elements themselves; they follow the input expressions in the row. */
+    /**
+     * The output columns are the unnested elements, which follow the input expressions in the row.
+     */
     ELEMENTS,
-    /** The fields of the elements, which are structs. */
+    /**
+     * The unnested elements are structs, and the output columns are their fields.
+     */
     FIELDS,
-    /** The elements of an array that is not unnested: one column per element. */
+    /**
+     * The array is not unnested. Each of its elements becomes one output column.
+     */
     ARRAY_POSITIONS,
-    /** The input expressions after the array. */
+    /**
+     * The output columns are the input expressions that follow the array.
+     */
     INPUT_EXPRESSIONS
   }
 

@@ -58,7 +58,7 @@ public final class TableFunctions {
   }
 
   /**
-   * Refuses a call that is used as a scalar value.
+   * Checks that a call in the position of a scalar value does not call a table function.
    *
    * @throws NyalaException TABLE_FUNCTION_PLACE if it calls a table function
    */

@@ -52,8 +52,8 @@ final class UserFunctionAnalyzer {
       return Optional.empty();
     }
     if (dot < 0) {
-      // Temporary functions are not visible inside views, because the reader's session must not
-      // change the meaning of a view.
+      // Temporary functions are not visible inside views, because the querying user's session must
+      // not change the meaning of a view.
       Optional<UserFunction> temporary =
           environment.rights() == ReadRights.USER
               ? functions.temporary(call.name())
@@ -110,8 +110,7 @@ final class UserFunctionAnalyzer {
   }
 
   /**
-   * Builds the call of an aggregate function. The function returns its result at one row of each
-   * group and NULL at the others, so that the MAX of these values is the group's result. For a
+   * Builds the call of an aggregate function. The user-defined function is evaluated before the aggregation, with one value per input row. It returns the group's result for one row of each group and NULL for the other rows. The aggregation then picks that non-NULL value. For a
    * group without rows, the function's class determines the result.
    */
   RexNode buildAggregateCall(

@@ -1,5 +1,5 @@
 /**
- * Analyses expressions over one row: literals, operators, function calls, subqueries, and calls of
+ * Analyses the expressions of a query: literals, operators, function calls, subqueries, and calls of
  * aggregate, window and table functions. Read {@link
  * io.nyala.planner.analyzer.expression.ExpressionAnalyzer} first, then {@link
  * io.nyala.planner.analyzer.expression.CallBuilder}, which chooses overloads and adds implicit

@@ -32,9 +32,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row after grouping: the keys, then the results of the aggregate calls. Expressions are first
- * analysed over the row before grouping. {@link #rewrite} then replaces keys and aggregate calls in
- * them by references to this row, and throws an error for any other column.
+ * The columns that are available after GROUP BY: the keys, then the results of the aggregate calls. Expressions are first analysed against the ungrouped input. {@link #rewrite} then replaces their keys and aggregate calls by references to these columns, and throws an error for any other column.
  *
  * <pre>
  *   Aggregate(keys, calls)
@@ -54,9 +52,9 @@ final class GroupedScope {
   private final String origin;
 
   /**
-   * @param ungroupedScope the row before grouping, over which the expressions were analysed
-   * @param columnNames the names by which the text refers to the fields of that row
-   * @param origin as {@link AnalysisContext#origin}
+   * @param ungroupedScope the input columns before grouping, against which the expressions were analysed
+   * @param columnNames the column references in the SQL text, by field position; used in error messages
+   * @param origin the view or policy that is being analysed; see {@link AnalysisContext#origin}
    */
   GroupedScope(
       Scope ungroupedScope,
@@ -83,7 +81,9 @@ final class GroupedScope {
     this.groupedScope = new Scope(buildAggregate(), List.of(), ungroupedScope.outer());
   }
 
-  /** Returns the grouped row, for the nodes above it. */
+  /**
+   * Returns the scope of the columns after grouping. Clauses that are evaluated later use it.
+   */
   Scope scope() {
     return groupedScope;
   }
@@ -130,9 +130,9 @@ final class GroupedScope {
   }
 
   /**
-   * Returns for each grouping set a copy of the input with the keys, the set's id and the columns.
+   * Copies each input row once per grouping set. An output row has the keys, the set's id and {@code columns}.
    * User-defined aggregate functions need the rows of each set separately. Their calls are
-   * therefore computed after the rows are copied, and only their arguments before.
+   * therefore computed after the rows are copied, while their arguments are computed before.
    */
   private RelNode expandGroupingSets(GroupingExpansion expansion, List<RexNode> columns) {
     List<RexNode> columnsBeforeCopy = new ArrayList<>(columns.subList(0, keyPositions.size()));
@@ -184,7 +184,9 @@ final class GroupedScope {
     return keyPositions.size() + (groupingExpansion == null ? 0 : 1);
   }
 
-  /** Rewrites an expression over the row before grouping as one over the grouped row. */
+  /**
+   * Rewrites an expression that refers to the ungrouped input, so that it refers to the columns after grouping.
+   */
   RexNode rewrite(RexNode node) {
     return node.accept(new Rewriter());
   }
@@ -199,7 +201,8 @@ final class GroupedScope {
       }
       positions.add(position);
     }
-    if (groupingExpansion == null) { // without grouping sets every key is in the group
+    // Without grouping sets, every key is part of the grouping, so GROUPING is 0.
+    if (groupingExpansion == null) {
       return ungroupedScope.rexBuilder().literal(0L, DataType.BIGINT);
     }
     RexNode id = groupedField(keyPositions.size());

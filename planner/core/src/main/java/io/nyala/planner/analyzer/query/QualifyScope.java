@@ -13,7 +13,7 @@ import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexShuttle;
 
 /**
- * The row of a block with QUALIFY. Window functions are computed before the filter, because they
+ * Plans the QUALIFY clause of a query block. Window functions are computed before the filter, because they
  * also read the rows that QUALIFY removes.
  *
  * <pre>

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Analyses a query: its common tables, then its body. */
+/** Analyses a query: its common table expressions (WITH), then its body. */
 public final class QueryAnalyzer {
   private QueryAnalyzer() {}
 

@@ -55,8 +55,8 @@ import org.jspecify.annotations.Nullable;
  *   FROM → WHERE → GROUP BY → HAVING → windows → QUALIFY → SELECT → DISTINCT → ORDER BY → LIMIT
  * </pre>
  *
- * All expressions after WHERE are analysed over the row before grouping. If the block has a GROUP
- * BY or aggregates, {@link GroupedScope} then rewrites them over the grouped row.
+ * The expressions of all clauses after WHERE are first analysed against the ungrouped input. If the block has a GROUP
+ * BY or aggregates, {@link GroupedScope} then rewrites them to refer to the columns after grouping.
  */
 final class SelectAnalyzer {
   private final AnalysisContext environment;
@@ -108,7 +108,8 @@ final class SelectAnalyzer {
       if (having != null) {
         RexNode condition = groupedRow.rewrite(having);
         row = applyFilter(row, condition, List.of());
-        // the subqueries of SELECT and ORDER BY refer to the row below HAVING
+        // Subqueries in SELECT and ORDER BY use the correlation variable of the grouped rows, which
+        // are the input of HAVING.
         row = row.withCorrelationOf(groupedRow.scope());
       }
     }
@@ -379,8 +380,8 @@ final class SelectAnalyzer {
       keys.add(key);
     }
     if (environment.recordsText()) {
-      // Analyses the keys that the grouping sets repeat, so that the stored text of the view
-      // qualifies them exactly as it qualifies the keys of GROUP BY.
+      // Analyses the keys again where the grouping sets repeat them. The stored text of a view then
+      // qualifies these occurrences exactly like the keys of GROUP BY.
       new ExpressionAnalyzer(environment, scope)
           .withAliases(aliases(items, Aliases.Order.LAST))
           .analyze(select.repeatedKeys());

@@ -104,8 +104,7 @@ final class SetOperationAnalyzer {
   }
 
   /**
-   * Returns whether the rows of an input are known to be distinct: it outputs all keys of a GROUP
-   * BY or a DISTINCT.
+   * Returns whether the rows of an input are known to be distinct. This is the case if the input is a GROUP BY or DISTINCT and outputs all of its keys.
    */
   private static boolean isDistinct(RelNode input) {
     Set<Integer> columns = new HashSet<>();

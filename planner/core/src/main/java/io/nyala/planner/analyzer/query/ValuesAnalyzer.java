@@ -85,8 +85,7 @@ final class ValuesAnalyzer {
   }
 
   /**
-   * Returns a single node of literals if all values are literals, else a union of projections with
-   * one row each.
+   * Returns a Values node if all values are literals. Otherwise returns a union of one-row projections.
    */
   private RelNode buildRelation(List<List<RexNode>> rows, List<DataType> types, RelNode oneRow) {
     boolean areAllLiterals =

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context in which a query is analysed: the services, the rights with which it reads, and the
- * common tables (the named queries of WITH clauses) that it can refer to. Immutable, except for the
- * counters of table references, queries and macro expressions, and the state of {@link
- * CommonTables}.
+ * common tables (the named queries of WITH clauses) that it can refer to. Immutable, except for its {@link TextCounters} and the state of its {@link CommonTables}.
  */
 public final class AnalysisContext {
   private final Services services;
@@ -34,7 +32,7 @@ public final class AnalysisContext {
   private static final int MAX_QUERIES = 20_000;
 
   /**
-   * Limit on the expression nodes that macro calls add to a text. The product of this limit and the
+   * Limit on the expression nodes that macro calls add to one SQL text. The product of this limit and the
    * size of a macro's body still fits an int.
    */
   private static final int MAX_MACRO_NODES = 200_000;
@@ -52,7 +50,9 @@ public final class AnalysisContext {
   private final int viewDepth;
   private final @Nullable TextReplacements replacements;
 
-  /** The user who last edited the policy text that is being analysed. */
+  /**
+   * The user who last edited the row filter or mask that is being analysed.
+   */
   private final String editor;
 
   private final String origin;
@@ -142,7 +142,7 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns the environment for the query of a view: the view's own database, and no common tables
+   * Returns the analysis context for the query of a view: the view's own database, and no common tables
    * from outside the view.
    */
   public AnalysisContext forView(TableName view) {
@@ -161,7 +161,7 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns the environment for a row filter or a mask.
+   * Returns the analysis context for a row filter or a mask.
    *
    * @param key key of the table reference that the policy protects
    * @param part identifies the text within the policy
@@ -181,13 +181,13 @@ public final class AnalysisContext {
         origin.isEmpty() ? TextOrigin.ofPolicy(table) : origin);
   }
 
-  /** Returns the environment for the query that follows a WITH clause. */
+  /** Returns the analysis context for the query that follows a WITH clause. */
   public AnalysisContext with(List<CommonTable> tables) {
     return tables.isEmpty() ? this : with(new CommonTables(this, tables), "");
   }
 
   /**
-   * Returns the environment for a query that can refer to the given common tables.
+   * Returns the analysis context for a query that can refer to the given common tables.
    *
    * @param enclosingCommonTable the common table that the query defines; empty for the query that
    *     follows the WITH clause
@@ -207,8 +207,7 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns this environment with a recorder of replacements in the statement's text. Only the text
-   * itself is recorded, not the texts of views and policies that it reads.
+   * Returns a copy of this context that collects replacements for the statement's SQL text. No replacements are collected inside the views and policies that the statement reads.
    */
   public AnalysisContext recording(TextReplacements newReplacements) {
     return new AnalysisContext(
@@ -231,12 +230,16 @@ public final class AnalysisContext {
     }
   }
 
-  /** Returns whether the text is recorded as the definition of a view. */
+  /**
+   * Returns whether the SQL text that is being analysed will be stored as the definition of a view.
+   */
   public boolean recordsText() {
     return replacements != null && replacements.purpose() == TextReplacements.Purpose.VIEW;
   }
 
-  /** Records the query that replaces a table in a text that shows the effect of policies. */
+  /**
+   * Records a subquery that replaces a table reference in the statement's text, to show the table's row filter and masks. Does nothing unless the text is being rewritten for that purpose.
+   */
   public void showPolicy(Location location, Supplier<Optional<String>> text) {
     if (replacements != null && replacements.purpose() == TextReplacements.Purpose.POLICIES) {
       text.get().ifPresent(replacement -> replacements.replace(location, replacement));
@@ -258,10 +261,9 @@ public final class AnalysisContext {
 
   /**
    * Returns a setting of the session that changes the meaning of SQL text. Settings apply only to
-   * the text that the user sends. Views and policies give the same rows in every session, so their
-   * texts ignore settings; a text that becomes the definition of a view ignores them too.
+   * the text that the user sends. Views and policies give the same rows in every session, so their SQL ignores session settings. The query of CREATE VIEW ignores them too.
    *
-   * @param defaultValue the value that applies to stored texts
+   * @param defaultValue the value that applies if the setting is ignored or not set
    */
   public String setting(String key, String defaultValue) {
     return rights == ReadRights.USER && !recordsText()
@@ -297,7 +299,7 @@ public final class AnalysisContext {
     return editor;
   }
 
-  /** Returns the outermost view or policy around the text, in the format of {@link TextOrigin}. */
+  /** Returns the outermost view or policy that contains the SQL text being analysed, in the format of {@link TextOrigin}. */
   public String origin() {
     return origin;
   }

@@ -29,7 +29,7 @@ final class CommonTables {
   private final Set<String> beingAnalysed = new LinkedHashSet<>();
 
   /**
-   * @param outer the environment around the WITH clause
+   * @param outer the analysis context around the WITH clause
    */
   CommonTables(AnalysisContext outer, List<CommonTable> tables) {
     this.outer = outer;

@@ -39,7 +39,9 @@ public record Field(
     QUALIFIED
   }
 
-  /** Creates a field to which {@code *} refers. */
+  /**
+   * Creates a field that is included in the expansion of {@code *}.
+   */
   public Field(
       String qualifier,
       Optional<String> database,
@@ -51,7 +53,9 @@ public record Field(
     this(qualifier, database, name, type, index, reference, uses, Listing.LISTED);
   }
 
-  /** Returns the field for a row in which {@code offset} other columns precede it. */
+  /**
+   * Returns a copy of the field whose position is increased by {@code offset}.
+   */
   public Field shifted(int offset) {
     return new Field(
         qualifier,

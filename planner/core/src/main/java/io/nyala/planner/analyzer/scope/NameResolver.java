@@ -27,7 +27,7 @@ public final class NameResolver {
    * Returns the field that a name refers to, and records the reference.
    *
    * @throws NyalaException INVALID_COLUMN or INVALID_COLUMN_REFERENCE if there is no such column,
-   *     SEMANTIC_ERROR if several fields have the name, ACCESS_DENIED if the user may not know
+   *     SEMANTIC_ERROR if several fields have the name, ACCESS_DENIED if the user is not permitted to learn
    *     whether the column exists, NOT_SUPPORTED if its type cannot be read
    */
   public Resolved resolve(ColumnName name, Scope scope) {

@@ -16,9 +16,7 @@ import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row over which the expressions of one query block are analysed, and the scopes of the
- * enclosing blocks. A name that this row does not have is looked up in the enclosing blocks; the
- * result is a correlated reference.
+ * The input columns that the expressions of one query block can refer to, with a link to the scope of the enclosing block. A name that is not found here is looked up in the enclosing blocks, and then becomes a correlated reference.
  */
 public final class Scope {
   private final RelNode rel;
@@ -35,8 +33,7 @@ public final class Scope {
   }
 
   /**
-   * Returns this scope with the correlation variable of {@code other}, whose row has the same
-   * fields.
+   * Returns a copy of this scope that uses the correlation variable of {@code other}. Both scopes must have the same fields.
    */
   public Scope withCorrelationOf(Scope other) {
     Scope continued = new Scope(rel, fields, outer);
@@ -76,14 +73,15 @@ public final class Scope {
     return RelClusters.rexBuilder(rel.getCluster());
   }
 
-  /** Returns a reference to the field from this block. */
+  /**
+   * Returns a reference to a field, for use in this scope's own query block.
+   */
   public RexNode local(Field field) {
     return rexBuilder().makeInputRef(type(field.index()), field.index());
   }
 
   /**
-   * Returns the type of a column of the row. For an inner join, it reads the type from the input
-   * that has the column, because building the row type of the join takes time for every column.
+   * Returns the type of a column of the row. For an inner join, the type is taken from the join input that has the column. This avoids building the join's row type, which is slow for many columns.
    */
   private RelDataType type(int index) {
     RelNode owner = rel;
@@ -96,12 +94,16 @@ public final class Scope {
     return owner.getRowType().getFieldList().get(position).getType();
   }
 
-  /** Returns a reference to the field from a block inside this one. */
+  /**
+   * Returns a correlated reference to a field, for use in a subquery of this query block.
+   */
   public RexNode correlated(Field field) {
     return correlatedAt(field.index());
   }
 
-  /** Returns a reference to a position of the row from a block inside this one. */
+  /**
+   * Returns a correlated reference to the field at a position, for use in a subquery of this query block.
+   */
   public RexNode correlatedAt(int index) {
     if (correlation == null) {
       correlation = rel.getCluster().createCorrel();

@@ -4,8 +4,7 @@ import io.nyala.spi.catalog.TableName;
 import java.util.Optional;
 
 /**
- * The outermost view or policy whose text contains an expression. Function calls carry it, so that
- * their errors do not reveal what is inside a view or a policy.
+ * Identifies the outermost view or policy whose SQL text contains an expression. Each function call stores its origin. An error of the call can then be redacted, so that it does not reveal the contents of the view or policy.
  */
 public record TextOrigin(boolean isView, TableName name) {
   /** The origin of expressions in the statement itself. */

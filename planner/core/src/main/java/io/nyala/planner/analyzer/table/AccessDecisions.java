@@ -54,7 +54,7 @@ public final class AccessDecisions {
   }
 
   /**
-   * Returns an earlier decision in a form that is valid for another query under the same policies.
+   * Copies an earlier decision for use by another query. The policies must not have changed.
    * The result is not signed.
    */
   public static AccessDecision forNewRun(AccessDecision earlierDecision, QueryConstants query) {
@@ -73,7 +73,7 @@ public final class AccessDecisions {
   }
 
   /**
-   * Returns the decision that a query's user writes files under the user's own identity. The result
+   * Returns a decision that permits a query to write files to HDFS under the identity of its user. The result
    * is not signed.
    *
    * @param stagingLocation the only directory into which the query may write

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Analyses the row filter and the masks of one table over that table's row. They run with the
- * rights of the policy. If a text does not parse or does not resolve, access to the table is
- * denied. The text goes to the log and is never shown to the user.
+ * Analyses the row filter and the masks of one table against that table's columns. They run with the
+ * rights of the policy. If a filter or mask cannot be parsed or resolved, access to the table is
+ * denied. Its SQL text goes to the log and is never shown to the user.
  */
 final class PolicyExpressions {
   private static final Logger log = LoggerFactory.getLogger(PolicyExpressions.class);
@@ -39,7 +39,7 @@ final class PolicyExpressions {
   private final TablePolicy policy;
 
   /**
-   * @param key key of the table reference
+   * @param key identifies the table reference within the statement; see {@link AnalysisContext#nextReference}
    */
   PolicyExpressions(AnalysisContext environment, TableName table, String key, TablePolicy policy) {
     this.environment = environment;
@@ -109,7 +109,7 @@ final class PolicyExpressions {
     return denied(environment.context().access(), table);
   }
 
-  /** Returns the error that the user sees if a text of a table's policy fails. */
+  /** Returns the error that the user sees if a table's row filter or mask fails. */
   static NyalaException denied(AccessContext access, TableName table) {
     return HiveErrors.accessDenied(
         access.identity().user(),

@@ -91,9 +91,7 @@ public final class SecureScanBuilder {
   }
 
   /**
-   * Checks that the virtual columns in the output may be read and exist. The user must see the
-   * table without a row filter or masks: file names contain values of partitions and buckets, and
-   * row offsets reveal the length of rows, so neither filters nor masks would hide these values.
+   * Checks that the virtual columns in the output may be read and exist. No row filter or mask may apply to the user, because virtual columns could bypass them. File names reveal partition and bucket values, and row offsets reveal the lengths of rows.
    * Row offsets exist only in some file formats.
    */
   private void requireVirtualColumnAccess(TableSnapshot table, Set<String> output) {
@@ -145,8 +143,7 @@ public final class SecureScanBuilder {
   }
 
   /**
-   * Returns the column that a scan produces if only the number of rows matters, as for COUNT(*): a
-   * partition column, whose value is not read from files, else the narrowest column.
+   * Chooses the column to scan if only the number of rows matters, as for COUNT(*). Prefers a partition column, because its value is not read from files. Otherwise chooses the narrowest column.
    */
   private static Column cheapestColumn(TableSnapshot table) {
     List<Column> partitionColumns =
@@ -197,7 +194,7 @@ public final class SecureScanBuilder {
     return types;
   }
 
-  /** Returns the fields to which the texts of the policy can refer. */
+  /** Returns the fields to which the row filter and the masks can refer. */
   private static List<Field> storedFields(
       TableSnapshot table, List<Integer> positions, TableUse reads) {
     List<Field> fields = new ArrayList<>();

@@ -108,8 +108,7 @@ public final class TableExpander {
   }
 
   /**
-   * Returns the query that replaces a table in the statement's text, if a policy filters or masks
-   * what the statement reads of the table.
+   * Returns the SQL of a subquery that applies the table's row filter and masks, for display in place of the table reference. Returns empty if the policy neither filters the table nor masks a column that the statement reads.
    */
   private Optional<String> policyQueryText(
       Relation.TableReference reference, TableSnapshot table, String key) {
@@ -176,7 +175,7 @@ public final class TableExpander {
   }
 
   /**
-   * Checks that the text of a policy may read a table, either directly or through a view. If it may
+   * Checks that a subquery in a row filter or mask is permitted to read a table, either directly or through a view. If it may
    * not, access to the protected table is denied, and the reason goes to the log.
    */
   private void requirePolicyMayRead(TableSnapshot table) {
@@ -219,8 +218,7 @@ public final class TableExpander {
   }
 
   /**
-   * Returns the full name of the table to which a text refers. Only the text that the user sends
-   * can refer to temporary tables.
+   * Resolves a table name to its full name. Only the user's own statement can refer to temporary tables; views and policies cannot.
    *
    * @throws NyalaException SEMANTIC_ERROR if a persistent view refers to a temporary table
    */

@@ -32,8 +32,7 @@ import org.apache.calcite.rex.RexUtil;
 /**
  * Analyses FOR SYSTEM_TIME AS OF, FOR SYSTEM_VERSION AS OF and the names of metadata tables. The
  * current policies apply to the rows of an old version. If a column of that version has since been
- * renamed or dropped, policies cannot refer to the column, so only users who may read the whole
- * table may read the version. Metadata tables have the same restriction, because their statistics
+ * renamed or dropped, policies cannot protect that column. Only users who may read the whole table may then read the version. Metadata tables have the same restriction, because their statistics
  * cover all rows.
  */
 final class TimeTravelAnalyzer {
@@ -108,7 +107,7 @@ final class TimeTravelAnalyzer {
   /** Evaluates a time. A value without a time zone is interpreted in the session's time zone. */
   private TableVersion evaluateTime(SqlExpression value) {
     if (environment.recordsText()) {
-      // the view's rows would depend on the reader's clock and time zone
+      // Refused because the view's rows would depend on the querying user's clock and time zone.
       throw SemanticErrors.notSupported(
           value.location(), "FOR SYSTEM_TIME AS OF in a view. Use FOR SYSTEM_VERSION AS OF");
     }

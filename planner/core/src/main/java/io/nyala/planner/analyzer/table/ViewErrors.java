@@ -32,14 +32,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the errors that a user sees if the text of a view cannot be analysed or its rows cannot
- * be computed. Users who may select from all tables in the text and may see the columns that it
- * refers to get Hive's message, which includes the view's text. Other users get only the name of
- * the view, because the error may reveal names, types and constants that they may not know.
+ * be computed. Hive's message includes the view's SQL text. A user gets that message only with SELECT on all tables of the view and with the right to see all referenced columns. Other users get only the name of
+ * the view, because the error may reveal names, types and constants that are hidden from them.
  */
 public final class ViewErrors {
   private static final Logger log = LoggerFactory.getLogger(ViewErrors.class);
 
-  /** Errors that reveal nothing about the text. */
+  /**
+   * Error codes whose messages reveal nothing about a view's definition.
+   */
   private static final Set<ErrorCode> SAFE_TO_SHOW =
       EnumSet.of(
           ErrorCode.CANCELED,
@@ -47,7 +48,9 @@ public final class ViewErrors {
           ErrorCode.STATEMENT_TOO_LARGE,
           ErrorCode.POLICY_UNAVAILABLE);
 
-  /** Limit in characters: a longer message is not extended with the text of another view. */
+  /**
+   * Maximum message length in characters. With nested views, each level adds its SQL text to the message until this length is exceeded.
+   */
   private static final int MAX_MESSAGE_LENGTH = 10_000;
 
   private final StatementParser parser;
@@ -135,7 +138,7 @@ public final class ViewErrors {
 
   /**
    * Returns whether the user may read all stored values that an error inside the view could
-   * contain. Nested views are checked too. The result is false if any table has a row filter or a
+   * contain. The tables of nested views are also checked. The result is false if any table has a row filter or a
    * mask for the user.
    */
   private boolean mayReadAllBelow(TableName view) {
@@ -205,7 +208,8 @@ public final class ViewErrors {
                           && namedColumns(table, names.get()).stream()
                               .allMatch(column -> policies.isVisible(access, column)));
     } catch (NyalaException e) {
-      return false; // a text that does not parse could refer to anything
+      // A definition that cannot be parsed could refer to any table.
+      return false;
     }
   }
 
@@ -215,7 +219,9 @@ public final class ViewErrors {
         : Optional.empty();
   }
 
-  /** Returns the columns of a table whose names occur in the text. */
+  /**
+   * Returns the columns of a table whose names occur in a view's definition.
+   */
   private List<ColumnObject> namedColumns(TableName name, NamesInText names) {
     return context.catalog().table(name).stream()
         .flatMap(table -> table.allColumns().stream())

@@ -32,8 +32,7 @@ import org.apache.calcite.rex.RexNode;
 
 /**
  * Expands a view to its query. The query is analysed in the view's own database, and the user needs
- * no privileges on the tables that it reads. The user's row filters and masks on these tables
- * apply; those on the view itself are applied on top. If a tag-based policy denies access to an
+ * no privileges on the tables that it reads. The user's row filters and masks on these tables still apply. Row filters and masks on the view itself are applied to the view's result. If a tag-based policy denies access to an
  * underlying column, it also denies access through the view.
  */
 final class ViewExpander {
@@ -69,7 +68,8 @@ final class ViewExpander {
       List<Set<Origin>> lineage = ColumnLineage.of(query.rel());
       for (int i = 0; i < columns.size(); i++) {
         Set<Origin> origins = new LinkedHashSet<>(lineage.get(i));
-        // nested views are not in the tree, but their columns can have tags of their own
+        // Adds the columns of nested views. They do not appear in the relational tree, but can have
+        // their own tags.
         query.fields().get(i).uses().stream()
             .filter(columnUse -> columnUse.table().isView())
             .forEach(
@@ -117,8 +117,7 @@ final class ViewExpander {
 
   /**
    * Applies the user's policy to the rows of a view. A view with a row filter or a mask is
-   * protected like a table: its query is optimised separately, and only conditions over unmasked
-   * columns that cannot reveal hidden rows are pushed into it.
+   * protected like a table: its query is optimised separately. A condition is pushed into it only if the condition reads unmasked columns and cannot reveal hidden rows.
    */
   private RelNode applyViewPolicy(
       TableSnapshot view, String key, RelNode rows, List<Field> fields) {

@@ -25,7 +25,9 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads statements about roles and privileges. */
+/**
+ * Converts Hive's AST of statements about roles and privileges to {@link AccessStatement} records.
+ */
 final class AccessReader {
   private final TreeReader tree;
 

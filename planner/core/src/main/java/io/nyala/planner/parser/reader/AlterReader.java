@@ -24,7 +24,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads ALTER TABLE, ALTER VIEW and ALTER DATABASE. */
+/**
+ * Converts Hive's AST of ALTER TABLE, ALTER VIEW and ALTER DATABASE to statement records.
+ */
 final class AlterReader {
   private final TreeReader tree;
   private final QueryReader queries;

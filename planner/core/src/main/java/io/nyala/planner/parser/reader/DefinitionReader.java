@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads statements that change databases, views and partitions. {@link TableDefinitionReader} reads
+ * Converts Hive's AST of DDL statements for databases, views and partitions to statement records. {@link TableDefinitionReader} reads
  * CREATE TABLE.
  */
 final class DefinitionReader {

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads expressions. */
+/**
+ * Converts Hive's AST of an expression to a {@link SqlExpression}.
+ */
 final class ExpressionReader {
   private final TreeReader tree;
   private final TypeReader types;
@@ -87,8 +89,7 @@ final class ExpressionReader {
   }
 
   /**
-   * Reads a column name. Its location is that of the name itself, because the location of the node
-   * can include parentheses around it.
+   * Reads a column name. The result gets the location of the identifier, because the location of the AST node can include enclosing parentheses.
    */
   private SqlExpression column(ASTNode node, Location location) {
     if (node.child(0).getType() == HiveParser.TOK_DEFAULT_VALUE) {
@@ -275,9 +276,7 @@ final class ExpressionReader {
   }
 
   /**
-   * Returns whether a node has the children that its special form (such as CASE, BETWEEN or IN)
-   * requires. A user can write the name of a special form in back quotes and call it like an
-   * ordinary function.
+   * Returns whether a function node really represents special syntax such as CASE, BETWEEN or IN. The name alone is not enough, because a user can put it in back quotes and call it like an ordinary function. The node must also have the expected children.
    */
   private static boolean isSpecialForm(String name, ASTNode node) {
     int arguments = node.getChildCount() - 1;
@@ -299,7 +298,7 @@ final class ExpressionReader {
   }
 
   /**
-   * Reads CAST … FORMAT. The children are the number of the type's token, the value, the pattern,
+   * Reads CAST … FORMAT. The children are the target type as a numeric token id of Hive's parser, the value, the pattern,
    * and the length of VARCHAR or CHAR.
    */
   private SqlExpression castFormat(ASTNode node, Location location) {

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads CREATE FUNCTION and DROP FUNCTION, and the same statements for macros. */
+/**
+ * Converts Hive's AST of CREATE and DROP FUNCTION, and of CREATE and DROP MACRO, to statement records.
+ */
 final class FunctionDefinitionReader {
   private FunctionDefinitionReader() {}
 

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads SHOW and DESCRIBE. */
+/**
+ * Converts Hive's AST of SHOW and DESCRIBE to statement records.
+ */
 final class InspectionReader {
   private final TreeReader tree;
   private final QueryReader queries;
@@ -138,7 +140,9 @@ final class InspectionReader {
     return children(node).stream().filter(child -> child.getType() == type).findFirst();
   }
 
-  /** Returns the name that is a direct child of a SHOW node. */
+  /**
+   * Returns the database name of a SHOW statement, which is an identifier directly below the SHOW node.
+   */
   private Optional<Identifier> namedDatabase(ASTNode node) {
     return children(node).stream()
         .filter(child -> child.getType() == HiveParser.Identifier)

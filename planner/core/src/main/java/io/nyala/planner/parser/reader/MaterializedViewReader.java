@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads CREATE, ALTER and DROP MATERIALIZED VIEW. */
+/**
+ * Converts Hive's AST of CREATE, ALTER and DROP MATERIALIZED VIEW to statement records.
+ */
 final class MaterializedViewReader {
   private final TreeReader tree;
   private final QueryReader queries;

@@ -14,7 +14,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads PREPARE and EXECUTE. */
+/**
+ * Converts Hive's AST of PREPARE and EXECUTE to statement records.
+ */
 final class PreparedReader {
   private PreparedReader() {}
 

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads UPDATE, DELETE and MERGE. */
+/**
+ * Converts Hive's AST of UPDATE, DELETE and MERGE to {@link RowChange} records.
+ */
 final class RowChangeReader {
   private final TreeReader tree;
   private final QueryReader queries;

@@ -49,8 +49,7 @@ final class ScriptSplitter {
   }
 
   /**
-   * Removes the line comments from a command that Hive's grammar does not read, such as SET. A
-   * comment begins after white space, so that a value can contain {@code --}.
+   * Removes the line comments from a command that Hive's grammar does not read, such as SET. A comment must be preceded by white space, so that a value can contain {@code --}.
    */
   static String withoutLineComments(String command) {
     StringBuilder kept = new StringBuilder();
@@ -72,7 +71,9 @@ final class ScriptSplitter {
     return start == 0 ? command : kept.append(command, start, command.length()).toString();
   }
 
-  /** Returns the position after the quoted text, the comment or the character at a position. */
+  /**
+   * Skips the quoted string, comment or single character that starts at {@code from}, and returns the position after it.
+   */
   static int skipPiece(String script, int from) {
     char c = script.charAt(from);
     if (c == '\'' || c == '"' || c == '`') {

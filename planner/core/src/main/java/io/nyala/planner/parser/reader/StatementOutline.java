@@ -5,18 +5,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the keywords of a statement tell without parsing it. Reading them takes one quick pass over
- * the text. The outline of a text that is not a valid statement has no meaning.
+ * Classifies a statement by its keywords, without parsing it. This takes one quick pass over the text. The results are meaningless if the statement is not valid.
  */
 public final class StatementOutline {
-  /** First words of queries. The same words can begin an INSERT. */
+  /**
+   * Keywords with which a query can begin. An INSERT can also begin with WITH or FROM.
+   */
   private static final Set<String> QUERY_WORDS =
       Set.of("select", "with", "from", "values", "map", "reduce");
 
-  /** First words of the other statements that return rows. */
+  /**
+   * Keywords that begin statements which return rows but are not queries.
+   */
   private static final Set<String> INSPECTION_WORDS = Set.of("show", "describe", "desc", "explain");
 
-  /** First words of statements of which only some forms return rows. */
+  /**
+   * Keywords that begin statements which return rows only in some forms.
+   */
   private static final Set<String> AMBIGUOUS_WORDS = Set.of("set", "list", "execute");
 
   private final String text;
@@ -26,7 +31,7 @@ public final class StatementOutline {
     this.text = text;
   }
 
-  /** Returns whether a statement has a result set; empty if its keywords do not tell. */
+  /** Returns whether a statement has a result set; empty if the keywords are not sufficient to decide. */
   public static Optional<Boolean> returnsRows(String statement) {
     StatementOutline outline = new StatementOutline(statement);
     String first = outline.nextWord();

@@ -186,8 +186,8 @@ public final class StatementParser {
             case "fragments" -> ExplainKind.FRAGMENTS;
             default -> ExplainKind.ALL;
           };
-      // must not call parse: a chain of EXPLAIN PLAN EXPLAIN PLAN … would keep a copy of the text
-      // per step
+      // Calls the grammar directly instead of parse(). With recursion, a chain of EXPLAIN PLAN
+      // EXPLAIN PLAN … would keep one copy of the text per level.
       return Optional.of(
           StatementReader.explain(kind, parseWithHiveGrammar(explain.group(2), settings)));
     }

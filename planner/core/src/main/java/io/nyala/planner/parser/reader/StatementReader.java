@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Converts the root of the grammar's tree to a statement. */
+/**
+ * Converts the root of Hive's AST to a {@link Statement}, by delegating to the converter class for that kind of statement.
+ */
 final class StatementReader {
   /** Limit on the output of EXPLAIN AST in characters. */
   private static final int MAX_AST_CHARACTERS = 8_000_000;
@@ -116,7 +118,7 @@ final class StatementReader {
   }
 
   /**
-   * Returns the first words of the text, which identify the statement better than the tree does.
+   * Returns the first words of a statement, as its name in error messages. They are more readable than the name of the AST node.
    */
   private String statementName(ASTNode node) {
     String[] words = tree.source(tree.location(node)).strip().split("\\s+", 4);
@@ -252,7 +254,9 @@ final class StatementReader {
                 HiveParser.TOK_OPERATOR,
                 HiveParser.TOK_EXPRESSION,
                 HiveParser.TOK_DETAIL ->
-                kind; // options of VECTORIZATION: they all show the same level of detail
+                // The options of EXPLAIN VECTORIZATION are ignored, because the output is the same
+                // for all of them.
+                kind;
             default -> throw tree.notSupported(option, "EXPLAIN " + option.getText());
           };
     }
@@ -261,8 +265,7 @@ final class StatementReader {
 
   /**
    * Prints a tree as Hive does, with one node per line, indented below its parent. The tree of an
-   * operator chain is as deep as the chain is long, so the indentation grows with the square of the
-   * text's length.
+   * operator chain is as deep as the chain is long, so the size of the output can grow quadratically and must be limited.
    */
   private static Statement explainAst(ASTNode root) {
     List<String> lines = new ArrayList<>(List.of("ABSTRACT SYNTAX TREE:", "  "));

@@ -18,8 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gives the readers access to the tree that Hive's grammar built. Its methods return locations,
- * names and strings, and create the errors for constructs that are not supported.
+ * Helper methods for the classes of this package, which convert Hive's AST to Nyala's statement records. The methods extract locations, names and strings from AST nodes, and create the errors for unsupported constructs.
  */
 final class TreeReader {
   private final Parsed parsed;
@@ -52,8 +51,7 @@ final class TreeReader {
 
   /**
    * Returns the start of a synthetic node, which the grammar has inserted and which has no token.
-   * The start is that of the first token below the node. A UNION nests one synthetic node per
-   * branch, so the result is cached for all visited nodes.
+   * The start is that of the first token below the node. A long UNION produces a deep chain of synthetic nodes. The result is cached for all visited nodes, so that the chain is walked only once.
    */
   private Location syntheticNodeStart(ASTNode node) {
     List<ASTNode> visitedNodes = new ArrayList<>();
@@ -161,8 +159,7 @@ final class TreeReader {
   }
 
   /**
-   * Returns the error for a node that no reader handles, because constructs that the grammar
-   * accepts must never be ignored.
+   * Creates the NOT_SUPPORTED error for an AST node that Nyala cannot convert. A construct that the grammar accepts must never be silently ignored.
    */
   NyalaException unsupportedNode(ASTNode node) {
     String source = source(location(node));

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Reads type names. */
+/**
+ * Converts Hive's AST of a type name to a {@link DataType}.
+ */
 final class TypeReader {
   private final TreeReader tree;
 

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads OVER (…) and the WINDOW clause. */
+/**
+ * Converts Hive's AST of OVER (…) and of the WINDOW clause to {@link Window} records.
+ */
 final class WindowReader {
   private final TreeReader tree;
   private final ExpressionReader expressions;

@@ -52,12 +52,12 @@ import org.apache.calcite.util.ImmutableBitSet;
  * can overflow need an additional count, see {@link PartialSums}. The cross join that copies rows
  * for grouping sets is rewritten too; it then copies groups instead of rows.
  *
- * <p>The rule applies if statistics are known, the join keeps most rows of the side, and these rows
- * fall into few groups. Rows that are already grouped do not fall into few groups, so the rule
- * terminates.
+ * <p>The rule applies if statistics are known, the join keeps most rows of the large side, and grouping greatly reduces their number. Grouping the same side again would not reduce it further, so the rule terminates.
  */
 public final class AggregatePushDown {
-  /** The minimum number of rows per inner group for which aggregating twice is worthwhile. */
+  /**
+   * The minimum average number of rows per group in the aggregate below the join. With fewer rows, aggregating twice is not worthwhile.
+   */
   private static final double MIN_ROWS_PER_GROUP = 8;
 
   /**
@@ -119,8 +119,7 @@ public final class AggregatePushDown {
   }
 
   /**
-   * Returns whether a side may be grouped before the join: the join must return its rows with all
-   * their matches, and drop rows without a match or pad them with NULLs.
+   * Returns whether an input of the join may be grouped before the join. This holds for both inputs of an inner join, and for the preserved input of a LEFT or RIGHT join.
    */
   private static boolean mayGroup(JoinRelType type, boolean left) {
     return type == JoinRelType.INNER || type == (left ? JoinRelType.LEFT : JoinRelType.RIGHT);
@@ -240,7 +239,9 @@ public final class AggregatePushDown {
           && !RelOptUtil.InputFinder.bits(expression).isEmpty();
     }
 
-    /** Returns the expression over the side's own fields. */
+    /**
+     * Shifts the field references of an expression from the joined row to this input's row.
+     */
     private RexNode toSideFields(RexNode expression) {
       return RelNodes.shift(expression, field -> field - offset);
     }
@@ -286,7 +287,7 @@ public final class AggregatePushDown {
     }
 
     /**
-     * Builds the same join over the groups, and the aggregate that merges their partial results.
+     * Builds the join with the pre-aggregated input, and the aggregate that merges their partial results.
      */
     private RelNode joinAndMerge(RelNode partial, List<Integer> fieldsKeptAsKeys) {
       RelNode other = isLeftSide ? join.getRight() : join.getLeft();

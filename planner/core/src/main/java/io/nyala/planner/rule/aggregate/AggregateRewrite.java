@@ -80,7 +80,9 @@ public final class AggregateRewrite {
         : aggregate;
   }
 
-  /** Replaces aggregate functions that only Calcite's own rules create. */
+  /**
+   * Replaces Calcite's internal aggregate functions $SUM0 and LITERAL_AGG, which its rules create, by ordinary expressions.
+   */
   private static RelNode withoutInternalCalls(Aggregate aggregate) {
     boolean hasInternalCalls =
         aggregate.getAggCallList().stream()

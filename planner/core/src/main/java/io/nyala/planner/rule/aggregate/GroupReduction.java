@@ -30,7 +30,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.type.SqlTypeFamily;
 
 /**
- * Filters the input of an aggregate by a semi join if the aggregate is joined with a side that has
+ * Filters the input of an aggregate by a semi join if the aggregate is joined with an input that has
  * few distinct keys. Groups that could not match are then never computed.
  *
  * <pre>
@@ -92,7 +92,7 @@ public final class GroupReduction {
   /**
    * Two fields that the join compares.
    *
-   * @param group the field of the side that can contain an aggregate
+   * @param group the field of the input whose aggregate is to be filtered
    * @param other the field of the other side
    */
   private record JoinedFields(int group, int other) {
@@ -130,8 +130,7 @@ public final class GroupReduction {
   }
 
   /**
-   * Returns the side with a reduced aggregate; empty if it has no aggregate or if the reduction
-   * would cost more than it saves.
+   * Returns the join input with a semi join below its aggregate. Returns empty if the input has no aggregate or if the semi join would cost more than it saves.
    */
   private Optional<RelNode> reduceSide(RelNode side, RelNode other, List<JoinedFields> keys) {
     if (side instanceof Filter filter && filter.getVariablesSet().isEmpty()) {

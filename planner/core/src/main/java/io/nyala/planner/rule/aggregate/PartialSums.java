@@ -11,7 +11,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
  * Adds up partial sums of decimals. A partial sum is NULL if it has more than 38 digits, in which
- * case the total must be NULL too. It is also NULL if the part has no values, in which case it is
+ * case the total must be NULL too. It is also NULL if its group of rows ("part") has no values, in which case it is
  * ignored. A count distinguishes the two cases.
  *
  * <pre>
@@ -21,8 +21,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  */
 public final class PartialSums {
   /**
-   * The assumed maximum number of digits by which a sum is longer than its values. A longer sum
-   * would need more rows than any table has.
+   * A sum is assumed to have at most this many more digits than the summed values. More digits would need over ten billion rows.
    */
   private static final int MAX_ADDITIONAL_DIGITS = 10;
 
@@ -35,8 +34,7 @@ public final class PartialSums {
   }
 
   /**
-   * Returns the number of values of a part whose sum overflowed, else NULL. {@link #total} expects
-   * the MAX of this expression over all parts.
+   * Builds an expression that gives the value count of a part if its sum overflowed, and NULL otherwise. {@link #total} expects the MAX of this expression over all parts.
    */
   public static RexNode overflowedValues(HiveRexBuilder builder, RexNode sum, RexNode count) {
     RelDataType type = RelTypes.nullable(builder.getTypeFactory(), DataType.BIGINT);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the innermost calls of user-defined functions: those whose arguments contain no other
  * such call. Each call is collected with the conditions under which its result is needed: {@code
- * CASE WHEN a THEN f(b) END} needs f only where a is true, and f may fail elsewhere.
+ * CASE WHEN a THEN f(b) END} needs f only where a is true, and f may fail for the other rows.
  */
 final class InnermostUserCalls extends RexShuttle {
   private final RexBuilder builder;
@@ -82,8 +82,7 @@ final class InnermostUserCalls extends RexShuttle {
   }
 
   /**
-   * Visits a window function without conditions, because it reads all rows, even those that do not
-   * need its result.
+   * Visits a window function and ignores the enclosing conditions. The function reads its arguments from all rows, even from rows that do not need its result.
    */
   @Override
   public RexNode visitOver(RexOver over) {
@@ -149,8 +148,7 @@ final class InnermostUserCalls extends RexShuttle {
   }
 
   /**
-   * Adds a condition. A condition that can change when it is evaluated again is left out, so the
-   * call is then made for more rows than necessary.
+   * Adds a condition. Conditions that are non-deterministic or contain window functions are left out. The call is then made for more rows than necessary.
    */
   private static List<RexNode> withCondition(List<RexNode> all, RexNode condition) {
     if (!RexUtil.isDeterministic(condition) || RexOver.containsOver(condition)) {

@@ -37,7 +37,9 @@ final class UserFunctionColumns {
     return rel;
   }
 
-  /** Returns the expressions with references to columns of {@link #rel} instead of the calls. */
+  /**
+   * Appends a column to {@link #rel} for each call of a user-defined function, and returns the expressions with the calls replaced by references to these columns.
+   */
   List<RexNode> compute(List<RexNode> expressions) {
     List<RexNode> current = expressions;
     while (current.stream().anyMatch(UserFunctionExtraction::callsUserFunction)) {
@@ -79,8 +81,7 @@ final class UserFunctionColumns {
   }
 
   /**
-   * Returns an argument that is evaluated only where the call is needed, because it could fail
-   * elsewhere.
+   * Wraps an argument in a CASE, so that it is evaluated only for the rows that need the call. It could fail for the other rows.
    */
   private RexNode guardByCondition(RexNode condition, RexNode operand) {
     if (operand instanceof RexInputRef) {
@@ -120,7 +121,7 @@ final class UserFunctionColumns {
     return LogicalProject.create(rel, List.of(), fields, names, Set.of());
   }
 
-  /** Returns whether the call is a user-defined function that returns a value for every row. */
+  /** Returns whether the call is to a user-defined function other than an aggregate over groups. */
   static boolean isUserFunction(RexCall call) {
     return call.getOperator() instanceof UserSqlFunction && !UserSqlFunction.isAggregate(call);
   }

@@ -96,8 +96,7 @@ public final class UserFunctionExtraction {
   }
 
   /**
-   * Computes calls over the fields of one side on that side. A call that needs both sides can be
-   * computed after the join, but only if it is an inner join.
+   * Moves calls out of a join condition. A call that reads only one input is computed below the join, on that input. A call that reads both inputs is computed above the join, which is possible only for an inner join.
    */
   private static RelNode rewriteJoin(Join join) {
     ImmutableBitSet leftFields = ImmutableBitSet.range(join.getLeft().getRowType().getFieldCount());

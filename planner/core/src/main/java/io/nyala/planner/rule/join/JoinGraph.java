@@ -19,8 +19,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inputs of a join with the conditions between them. Columns that equality conditions connect
- * form equivalence classes; other conjuncts are kept separately. Sets of inputs are bit masks. The
+ * The inputs of a join with the conditions between them. Columns that are connected by equalities are grouped into equivalence classes. Other conjuncts are kept separately. Sets of inputs are bit masks. The
  * estimated number of rows of a set does not depend on the join order.
  */
 final class JoinGraph {
@@ -129,7 +128,9 @@ final class JoinGraph {
     return true;
   }
 
-  /** Returns whether a condition refers to both sets. */
+  /**
+   * Returns whether a join condition connects two sets of inputs, which are given as bit masks.
+   */
   boolean areConnected(long a, long b) {
     for (long mask : classMasks) {
       if ((mask & a) != 0 && (mask & b) != 0) {
@@ -180,7 +181,9 @@ final class JoinGraph {
     return Math.max(1, product);
   }
 
-  /** The number of distinct values that an input has in the columns of a class. */
+  /**
+   * The number of distinct values of one input's columns in an equivalence class.
+   */
   private record DistinctCount(int leaf, double values) {}
 
   /** Returns, for each equivalence class, the distinct counts of its inputs in ascending order. */
@@ -193,7 +196,7 @@ final class JoinGraph {
   }
 
   /**
-   * Returns the distinct values of the inputs of a class. A column without statistics is assumed to
+   * Returns the number of distinct values for each input that has a column in an equivalence class. A column without statistics is assumed to
    * be a foreign key to the smallest input of the class.
    */
   private DistinctCount[] distinctCounts(List<Integer> members) {
@@ -219,7 +222,7 @@ final class JoinGraph {
   }
 
   /**
-   * Returns the selectivity of the equalities of a class within a set of inputs. It is the product
+   * Returns the selectivity of the equalities of one equivalence class within a set of inputs. It is the product
    * of 1 / (distinct values) over all inputs except the one with the fewest distinct values.
    */
   private static double classSelectivity(DistinctCount[] classCounts, long set) {
@@ -235,8 +238,7 @@ final class JoinGraph {
   }
 
   /**
-   * Corrects the estimate for inputs that are joined by several keys. The keys cannot have more
-   * combinations of values than there are rows, so the product of their selectivities is too small.
+   * Corrects the estimate for inputs that are joined by several keys. Multiplying the selectivities of the keys can underestimate the result, because the keys cannot have more combinations of values than there are rows.
    */
   private double dependentKeyCorrection(long set) {
     double[][] cached = dependencyCorrections;

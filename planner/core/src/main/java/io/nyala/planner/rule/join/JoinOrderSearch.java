@@ -5,10 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for the cheapest binary tree over the inputs of a join graph. Up to a limit of inputs,
- * it uses dynamic programming over all subsets. Above the limit, it greedily joins the pair with
- * the smallest result. Cross joins are considered only between inputs that no condition connects,
- * such as the dimensions of a star schema: a small cross join there can save a pass over the fact
+ * Searches for the cheapest binary tree over the inputs of a join graph. If the number of inputs is within a limit, it uses dynamic programming over all subsets. Above the limit, it greedily joins the pair with
+ * the smallest result. Cross joins are considered only between inputs that have no join condition between them, such as the dimensions of a star schema. A small cross join of dimensions can save a pass over the fact
  * table.
  */
 final class JoinOrderSearch {
@@ -18,7 +16,9 @@ final class JoinOrderSearch {
   private static final double NETWORK_BYTES_PER_COST_UNIT = 40;
   private static final double SMALL_CROSS_PENALTY = 10;
 
-  /** The largest cross join that still fits into a processor's cache and is cheap to copy. */
+  /**
+   * The maximum number of rows of a "small" cross join, whose result fits into a processor's cache and is cheap to copy.
+   */
   private static final double MAX_SMALL_CROSS_ROWS = 50_000;
 
   private static final double LARGE_CROSS_PENALTY = 1_000;
@@ -66,8 +66,8 @@ final class JoinOrderSearch {
   private @Nullable Tree bestSplit(Tree[] best, int set, boolean isCrossJoin) {
     Tree cheapest = null;
     int lowest = Integer.lowestOneBit(set);
-    // Enumerates the proper subsets of the set. Only those with its lowest input are used, so that
-    // each split is tried once.
+    // Enumerates the proper subsets of the set as bit masks. Only subsets that contain the set's
+    // lowest input are used, so that each split into two halves is tried once.
     for (int part = (set - 1) & set; part > 0; part = (part - 1) & set) {
       if ((part & lowest) == 0) {
         continue;

@@ -21,8 +21,7 @@ import org.apache.calcite.rex.RexUtil;
  * Orders inner joins by cost. A tree of inner joins, with the filters and projections between them,
  * is flattened to inputs and conjuncts. {@link JoinOrderSearch} then chooses a new tree over the
  * inputs. Outer, semi and anti joins are treated as inputs, and the joins below them are ordered
- * separately. The cross join with literal rows that expands grouping sets is treated in the same
- * way: it stays at the top, where it copies the fewest rows.
+ * separately. <p>GROUPING SETS are planned as a cross join with a VALUES list that has one row per set. That join is not reordered, because it multiplies the rows and should therefore run last.
  */
 public final class JoinReorder {
   private final Estimator estimator;
@@ -39,8 +38,8 @@ public final class JoinReorder {
   }
 
   public RelNode apply(RelNode rel) {
-    // Count before flattening: flattening also orders the joins below, which must not happen again
-    // on each level.
+    // Counts the inputs without calling flatten(), which recursively reorders the subtrees. If its
+    // result were discarded, that work would be repeated at every level of the tree.
     int count = countInputs(rel, JoinGraph.MAX_INPUTS);
     if (count > 2 && count <= JoinGraph.MAX_INPUTS) {
       return buildOrderedTree(flatten(rel), rel);
@@ -73,8 +72,7 @@ public final class JoinReorder {
 
   /**
    * Returns the number of inputs of a join tree, or a number above the limit if there are more.
-   * Trees with too many inputs are ordered in parts. Counting stops at the limit, because it is
-   * repeated for each part.
+   * If a tree has too many inputs, its subtrees are ordered separately and are counted again. Counting stops at the limit to keep these repeated counts cheap.
    */
   private static int countInputs(RelNode tree, int limit) {
     int count = 0;

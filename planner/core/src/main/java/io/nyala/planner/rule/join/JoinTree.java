@@ -12,8 +12,7 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Builds the joins in the chosen order. Each conjunct is evaluated at the lowest join that has all
- * its inputs.
+ * Builds the joins in the chosen order. Each conjunct is evaluated at the lowest join that has all the columns that the conjunct reads.
  */
 final class JoinTree {
   private final List<RelNode> leaves;
@@ -41,9 +40,9 @@ final class JoinTree {
   }
 
   /**
-   * A part of the new tree.
+   * A subtree of the reordered join tree.
    *
-   * @param fields for each output column its position among the fields of all inputs
+   * @param fields the position of each output column among the fields of all inputs
    */
   private record Subtree(RelNode rel, List<Integer> fields) {
     RexNode remap(RexNode rex) {
@@ -93,7 +92,9 @@ final class JoinTree {
         RelNodes.join(left.rel(), right.rel(), condition, JoinRelType.INNER), fields);
   }
 
-  /** Returns an input, filtered by the conjuncts that refer to it alone. */
+  /**
+   * Returns an input with a filter for the conjuncts that refer only to this input.
+   */
   private Subtree buildLeaf(int leaf) {
     RelNode rel = leaves.get(leaf);
     List<Integer> fields =

@@ -20,15 +20,14 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps only one equality per outer value in a filter and compares the other columns with the first
- * one. Calcite's general decorrelation replaces an outer value by the column that equals it. If two
+ * Rewrites filters in correlated subqueries in which several columns are compared with the same value of the outer query. Only the first column keeps that equality. The other columns are compared with the first column instead. Calcite's general decorrelation replaces an outer value by the column that equals it. If two
  * columns equal the same outer value, it would lose one of the conditions.
  *
  * <pre>
  *   Filter(a = outer.x AND b = outer.x)  →  Filter(a = outer.x AND b = a)
  * </pre>
  *
- * The new equality is null-safe only if all equalities with this outer value are.
+ * The new equality is null-safe only if all equalities with this outer value are null-safe.
  */
 final class CorrelatedEqualities {
   private CorrelatedEqualities() {}

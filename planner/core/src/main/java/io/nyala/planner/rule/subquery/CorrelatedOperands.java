@@ -14,7 +14,7 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 
 /**
- * Turns outer values that a subquery is compared with into columns. Calcite's general decorrelation
+ * Handles a nested subquery whose left operand is a correlated reference, as in {@code outer.x IN (…)}. The operand is computed as a column first. Calcite's general decorrelation
  * looks for correlation variables only in the inputs of a Correlate, not in its condition.
  *
  * <pre>
@@ -55,7 +55,9 @@ final class CorrelatedOperands {
     return current;
   }
 
-  /** Replaces the operands by references to columns and collects them. */
+  /**
+   * Collects the correlated operands of subqueries and replaces them by references to the new columns.
+   */
   private static final class OperandColumns extends RexShuttle {
     private final RelNode input;
     private final List<RexNode> operands = new ArrayList<>();

@@ -58,8 +58,7 @@ final class ScalarAggregate {
   record JoinedSubquery(RelNode rel, RexNode condition) {}
 
   /**
-   * Joins the first scalar subquery of the expression that is an aggregate without keys. Returns
-   * empty if there is none.
+   * Finds the first scalar subquery in the expression that is an aggregate without keys, and converts it to a join. Returns empty if there is no such subquery.
    */
   static Optional<JoinedSubquery> joinFirstMatch(
       RelNode input, RexNode expression, Set<CorrelationId> variables) {
@@ -139,7 +138,7 @@ final class ScalarAggregate {
   }
 
   /**
-   * Returns the subquery's output over the joined row. It can refer to aggregates and, if the
+   * Rewrites the subquery's output expression so that it refers to the fields of the join. The expression can refer to aggregates and, if the
    * subquery is correlated, to outer fields.
    */
   private static RexNode replaceOutputs(

@@ -30,8 +30,7 @@ import org.apache.calcite.tools.RelBuilderFactory;
 
 /**
  * Removes subqueries with Calcite's general algorithm. EXISTS, IN and quantified comparisons become
- * mark joins (which append a boolean column that shows whether a row has a match), other subqueries
- * left joins. Correlation is removed top-down (Neumann and Kemper, "Improving Unnesting of Complex
+ * mark joins (which append a boolean column that shows whether a row has a match), and other subqueries become left joins. Correlation is removed top-down (Neumann and Kemper, "Improving Unnesting of Complex
  * Queries"). If correlation remains and there is no window function, Calcite's older decorrelator
  * is tried.
  */
@@ -103,9 +102,7 @@ public final class SubqueryRemoval {
   }
 
   /**
-   * Decorrelates each Correlate that does not refer to an outer row separately, from the leaves
-   * upwards. If a single run of Calcite's decorrelator handles several of them side by side, it
-   * confuses their variables.
+   * Runs Calcite's top-down decorrelator once for each self-contained Correlate node, starting at the leaves. A Correlate is self-contained if it does not refer to a row further outside. Separate runs are needed because the decorrelator confuses the variables of sibling Correlate nodes.
    */
   private static RelNode decorrelateTopDown(RelNode rel) {
     if (!containsCorrelate(rel)) {

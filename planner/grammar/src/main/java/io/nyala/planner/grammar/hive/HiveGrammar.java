@@ -172,7 +172,9 @@ public final class HiveGrammar {
     }
   }
 
-  /** A token source that ends the text after a maximum number of tokens. */
+  /**
+   * A token source that reports the end of the input after a maximum number of tokens.
+   */
   private static final class BoundedTokens implements TokenSource {
     private final GenericHiveLexer lexer;
     private int left;

@@ -1,6 +1,8 @@
 package io.nyala.planner.grammar.hive;
 
-/** Replaces the class of commons-lang to which the generated lexer refers. */
+/**
+ * A minimal replacement for StringUtils of commons-lang, which Hive's generated lexer refers to.
+ */
 public final class StringUtils {
   private StringUtils() {}
 

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class PolicyCacheFile {
   private static final Logger log = LoggerFactory.getLogger(PolicyCacheFile.class);
 
-  /** The content of the file. The names of the public fields define the file format. */
+  /**
+   * The content of the file. The names of the record components are the JSON keys, so renaming one changes the file format.
+   */
   record Content(
       ServicePolicies policies,
       RangerRoles roles,
@@ -89,8 +91,9 @@ public final class PolicyCacheFile {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       log.error(
-          "The outdated policy cache {} cannot be deleted. Delete it by hand, or a restart"
-              + " without the policy admin enforces it",
+          "The outdated policy cache {} cannot be deleted. Delete it by hand; otherwise its"
+              + " outdated policies will be enforced if this process restarts while the policy"
+              + " admin is unreachable",
           file,
           e);
     }
@@ -118,8 +121,7 @@ public final class PolicyCacheFile {
   }
 
   /**
-   * Encodes a policy set. Must be called before the engine rewrites the policies into their
-   * stricter form, so that the file contains what the server sent.
+   * Encodes a policy set as it was downloaded. Call this method before passing the set to {@code PolicyEngine.build}, which modifies the policies in place. Otherwise the file would not contain what the server sent.
    */
   public static byte[] encode(PolicySet policySet) throws IOException {
     return PolicyJson.mapper()

@@ -4,7 +4,7 @@ import io.nyala.security.ranger.policy.PolicySet;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Downloads policies. Called by the refresher's thread only. */
+/** Downloads policies. Only the thread of {@code PolicyRefresher} calls it. */
 public interface PolicySource {
   /**
    * Returns the policies and roles if either is newer than the known version; empty if nothing

@@ -51,8 +51,7 @@ public final class PolicyTransport {
   }
 
   /**
-   * Checks the address of the policy admin and returns the certificates that it is verified with;
-   * empty for those of the Java runtime.
+   * Checks the address of the policy admin and loads the trusted certificates for verifying it. Returns empty if the Java runtime's default certificates are to be used.
    *
    * @throws NyalaException INVALID_CONFIGURATION
    */

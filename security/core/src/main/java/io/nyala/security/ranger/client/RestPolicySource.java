@@ -110,7 +110,7 @@ public final class RestPolicySource implements PolicySource {
     if (lastRoles == null) {
       lastRoles = noRoles();
     }
-    // The caller gets copies, because the engine modifies the policies that it is given.
+    // The caller gets copies, because PolicyEngine.build modifies the policies in place.
     return Optional.of(
         new PolicySet(
             PolicyJson.copy(lastPolicies, ServicePolicies.class),

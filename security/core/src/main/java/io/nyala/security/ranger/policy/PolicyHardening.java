@@ -27,12 +27,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ranger's engine ignores a condition if its definition is missing or its evaluator class cannot
  * be loaded. Without a script engine, it treats a script condition as true. Both would grant access
- * that the policy does not intend. Such a condition is therefore never fulfilled where it would
- * grant access, and always fulfilled where it would restrict access:
+ * that the policy does not intend. This class therefore treats a condition that cannot be evaluated as false where it would grant access, and as true where it would restrict access:
  *
  * <ul>
  *   <li>items that allow access, and exceptions from a denial, are removed;
- *   <li>items that deny access, and exceptions from an allowance, lose the condition and always
+ *   <li>items that deny access, and exceptions from an allow rule, lose the condition and always
  *       apply;
  *   <li>a row filter becomes {@code false} and a mask becomes NULL, both without the condition.
  * </ul>
@@ -117,10 +116,9 @@ public final class PolicyHardening {
   }
 
   /**
-   * Hides the macros in a policy's texts from Ranger's engine, which would otherwise look for a
-   * script engine.
+   * Disguises the macros in a policy's row filters and masks. Ranger's engine would otherwise try to evaluate them with a script engine.
    *
-   * @return whether all texts can be evaluated without a script engine
+   * @return whether all row filters and masks can be evaluated without a script engine
    */
   private static boolean hideMacros(RangerPolicy policy) {
     boolean allSupported = true;

@@ -23,8 +23,7 @@ public final class PolicyMacros {
   private static final String MACRO_START = "${{";
 
   /**
-   * Replaces {@link #MACRO_START} in the texts that Ranger's engine gets, because the engine would
-   * otherwise look for a script engine.
+   * Replaces {@link #MACRO_START} in the row filters and masks that are passed to Ranger's engine. If Ranger recognized a macro, it would try to evaluate the macro with a script engine.
    */
   private static final String HIDDEN_MACRO_START = "$\u0001{{";
 
@@ -35,8 +34,7 @@ public final class PolicyMacros {
   private static final char PLACEHOLDER = '\u0002';
 
   /**
-   * Splits SQL text into the tokens that decide how a value is inserted: literals, quoted names,
-   * comments, and pieces of the text between them.
+   * Splits SQL text into string literals, quoted names, comments and other text. The kind of token around a macro determines how its value is inserted.
    */
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -83,7 +81,9 @@ public final class PolicyMacros {
       Function<String, Optional<String>> attributes,
       Function<String, List<String>> groupAttributes) {}
 
-  /** Properties for which every supported macro returns a value. */
+  /**
+   * A dummy user for whom every supported macro returns a value. Used to test whether macros are supported.
+   */
   private static final UserProperties SAMPLE_USER =
       new UserProperties(
           List.of("1"), Optional.of(List.of("1")), name -> Optional.of("1"), name -> List.of("1"));
@@ -134,7 +134,9 @@ public final class PolicyMacros {
     return text == null ? null : text.replace(HIDDEN_MACRO_START, MACRO_START);
   }
 
-  /** Returns the text with the user's values; empty if a macro cannot be replaced. */
+  /**
+   * Replaces the macros in a string by the user's values. Returns empty if a macro cannot be replaced.
+   */
   public static Optional<String> expand(String text, UserProperties user) {
     if (!containsMacro(text)) {
       return Optional.of(text);
@@ -157,7 +159,9 @@ public final class PolicyMacros {
         : insertValues(values, textWithPlaceholders);
   }
 
-  /** Inserts the values at the marked positions. */
+  /**
+   * Replaces each {@link #PLACEHOLDER} in the string by the next macro value.
+   */
   private static Optional<String> insertValues(List<MacroValue> values, String text) {
     StringBuilder expanded = new StringBuilder();
     int next = 0;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One consistent download: the policies of a service with its definition, the roles that the
  * policies refer to, and the tags of the service's resources.
  *
- * @param policies always complete, never only differences
+ * @param policies the complete policies, never a delta to an earlier version
  * @param tags null if the service has no tag-based policies
  * @param users null if no row filter or mask uses attributes of users
  */
@@ -98,7 +98,7 @@ public record PolicySet(
         : Optional.ofNullable(attributes.get(userOrGroup).get(name));
   }
 
-  /** Returns the last editor of each policy by policy id; empty if the editors are not reliable. */
+  /** Returns the last editor of each policy by policy id; empty if the server does not record editors by user name (see {@link #RELIABLE_EDITORS_KEY}). */
   public Map<Long, String> editors() {
     Map<Long, String> editors = new HashMap<>();
     if (policies.getServiceConfig() != null
@@ -113,8 +113,7 @@ public record PolicySet(
   }
 
   /**
-   * Returns whether a policy or a tag is limited to some time, so that decisions can change without
-   * a new version.
+   * Returns whether a policy or a tag has a validity schedule. Decisions can then change while the policy version stays the same.
    */
   public boolean dependsOnTime() {
     return all().stream().anyMatch(policy -> hasSchedule(policy.getValiditySchedules()))

@@ -17,7 +17,9 @@ public final class TagServiceDefinition {
   /** Name of the definition. */
   public static final String NAME = "tag";
 
-  /** Distance between the item ids of two components. No definition has this many items. */
+  /**
+   * Size of the range of item ids that is reserved for each component. No service definition has this many access types or mask types.
+   */
   private static final long ITEM_IDS_PER_COMPONENT = 1_000;
 
   private TagServiceDefinition() {}

@@ -40,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class DelegatedAdministration {
   /**
-   * Placeholders in policies that stand for the current user, or for the owner of the resource,
-   * which the policy admin cannot determine.
+   * Placeholders for user names in policies: the current user and the owner of the resource. The policy admin cannot determine the owner.
    */
   private static final List<String> USER_PLACEHOLDERS = List.of("{USER}", "{OWNER}");
 
-  /** Prefix of access types and masks of this service in tag-based policies. */
+  /**
+   * Prefix that tag-based policies put before Hive's access types and mask types.
+   */
   private static final String COMPONENT_PREFIX = "hive:";
 
   private final RangerServiceDef serviceDef;
@@ -104,7 +105,7 @@ final class DelegatedAdministration {
     }
 
     /**
-     * Returns whether an item may apply to the user. An item with a user placeholder is assumed to
+     * Returns whether a policy item might apply to the user. An item with a user placeholder is assumed to
      * apply. This is the safe choice for items that restrict access.
      */
     boolean mayBeNamedBy(RangerPolicyItem item) {
@@ -135,8 +136,7 @@ final class DelegatedAdministration {
   }
 
   /**
-   * Returns whether a user may grant access to a resource. Only administrators may grant on
-   * patterns, because a denial for one of the matching names could be missed.
+   * Returns whether a user may grant access to a resource. Returns false for names with wildcards, because this check could miss a denial on one of the matching names. Only administrators may grant on such names.
    *
    * @param resource names by kind; {@code *} stands for everything below
    * @param groups groups of the user
@@ -231,8 +231,7 @@ final class DelegatedAdministration {
   }
 
   /**
-   * Returns whether an item hides data from the user. The first item that applies to the user
-   * without conditions decides.
+   * Returns whether a row filter item or mask item hides data from the user. The items are checked in order, up to the first one that applies to the user unconditionally.
    */
   private static <T extends RangerPolicyItem> boolean hidesData(
       List<T> items, Grantor grantor, Predicate<T> isRestricting) {

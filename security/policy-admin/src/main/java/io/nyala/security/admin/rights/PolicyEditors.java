@@ -20,11 +20,10 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 /**
  * Determines who may read and change policies over the REST interface.
  *
- * <p>Administrators may read and change all policies. Delegated administrators may do so for
- * policies on resources on which they may grant privileges. Only administrators may write
+ * <p>Administrators may read and change all policies. A delegated administrator may read and change the policies of a resource if that user may grant privileges on the resource. Only administrators may write
  *
  * <ul>
- *   <li>policies on patterns of names,
+ *   <li>policies whose resource names contain wildcards,
  *   <li>policies that override others or deny everything else,
  *   <li>row filters and masks for resources where another user has already written some,
  *   <li>replacements of policies in which another user has denied something.
@@ -32,14 +31,13 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
  *
  * <p>Otherwise delegated administrators could undo what administrators denied or hid.
  *
- * <p>The SQL expression of a filter or mask may read other tables only if its editor may read them,
- * which coordinators check. The expression can also read every column of the protected table, so
+ * <p>The SQL expression of a filter or mask may read other tables only if the policy's last editor may read them. Coordinators check this. The expression can also read every column of the protected table, so
  * its editor must have the right to grant on the whole table. For policies of security zones see
  * {@link ZoneRights}.
  */
 public final class PolicyEditors {
   /**
-   * Maximum number of combinations of names in a policy that a delegated administrator may edit.
+   * A delegated administrator may edit a policy only if it lists at most this many resources, counting each combination of database, table and column names.
    * Policies that are written by hand stay below this limit.
    */
   private static final int MAX_RESOURCES = 1_000;
@@ -217,8 +215,7 @@ public final class PolicyEditors {
     }
 
     /**
-     * Returns the delegation rules of the policy's zone, because only policies of that zone can
-     * delegate rights in it.
+     * Returns the {@link DelegatedAdministration} for the policy's security zone. Only policies of the same zone can delegate rights within a zone.
      */
     private DelegatedAdministration delegation(RangerPolicy policy) {
       String zone = Objects.toString(policy.getZoneName(), "");
@@ -262,7 +259,7 @@ public final class PolicyEditors {
   }
 
   /**
-   * Returns every combination of the names of a policy. Returns none if the policy excludes names
+   * Expands a policy's lists of names (such as databases, tables and columns) to all their combinations. Returns an empty list if the policy excludes names
    * or has too many combinations.
    */
   private static List<Map<String, String>> expandResources(

@@ -30,7 +30,7 @@ public final class PolicyGrants {
   private static final int MAX_ATTEMPTS = 5;
 
   /**
-   * Maximum length of a policy's name, reduced by the space for a number that is appended to it.
+   * Maximum length of a generated policy name. It leaves room for a numeric suffix that makes the name unique.
    */
   private static final int MAX_NAME_LENGTH = 240;
 
@@ -47,7 +47,9 @@ public final class PolicyGrants {
     this.store = store;
   }
 
-  /** Accessors of the lists that hold principals of one kind. */
+  /**
+   * Accessors for one kind of principal (users, groups or roles) in requests and policy items.
+   */
   private record PrincipalKind(
       Function<GrantRevokeRequest, @Nullable Set<String>> requestGetter,
       Function<RangerPolicyItem, List<String>> itemGetter,
@@ -213,8 +215,7 @@ public final class PolicyGrants {
   }
 
   /**
-   * Returns a name such as {@code grants on table sales.orders}. Trailing levels that stand for
-   * everything are omitted.
+   * Returns a name such as {@code grants on table sales.orders}. Trailing resource levels with the name {@code *} are omitted.
    */
   private static String policyName(Map<String, String> resource) {
     List<String> kinds =
@@ -322,8 +323,7 @@ public final class PolicyGrants {
   }
 
   /**
-   * Removes access types from a list. ALL is first replaced by all single access types, because ALL
-   * without one of them is no longer ALL.
+   * Removes access types from a list. The access type ALL is first expanded to the individual access types, so that some of them can be removed.
    */
   private static Set<String> withoutAccessTypes(
       List<RangerPolicyItemAccess> accesses, Set<String> types) {

@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
  * or send a name and password if a directory service is configured. Every failed login gets status
  * 401.
  *
- * <p>After a login, a signed cookie saves polling plugins further handshakes, but it is accepted
- * for reads only. Browsers send credentials automatically. To prevent cross-site request forgery, a
+ * <p>After a login, the client gets a signed cookie, so that polling plugins need no further handshakes. The cookie is accepted for reads only. Browsers send credentials automatically. To prevent cross-site request forgery, a
  * modifying request from a browser therefore needs an additional header that pages of other sites
  * cannot set.
  */
@@ -48,7 +47,9 @@ public final class SpnegoFilter implements Filter {
   private static final String SCHEME = "Negotiate";
   private static final int MAX_TOKEN_LENGTH = 64 << 10;
 
-  /** Ranger's header against cross-site requests. Its value does not matter. */
+  /**
+   * Name of Ranger's header for preventing cross-site request forgery. Only its presence is checked.
+   */
   private static final String XSRF_HEADER = "X-XSRF-HEADER";
 
   private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
@@ -98,7 +99,9 @@ public final class SpnegoFilter implements Filter {
     }
   }
 
-  /** Returns whether a browser sends a change without the header that only our own pages set. */
+  /**
+   * Returns whether a request is a modifying request from a browser that lacks {@link #XSRF_HEADER}. Such a request could be a cross-site request forgery.
+   */
   private static boolean isUnprotectedBrowserChange(HttpServletRequest request) {
     String agent = request.getHeader("User-Agent");
     return !READ_METHODS.contains(request.getMethod())

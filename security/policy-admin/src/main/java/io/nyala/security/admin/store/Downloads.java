@@ -82,7 +82,9 @@ public final class Downloads {
     return service.getTagService() != null && !service.getTagService().isBlank();
   }
 
-  /** Returns the download without its policies. */
+  /**
+   * Builds the response of a policy download, without the policies themselves.
+   */
   private ServicePolicies header(Connection connection, RangerService service) throws SQLException {
     Optional<RangerService> tags =
         hasTagService(service)
@@ -133,7 +135,7 @@ public final class Downloads {
     return header;
   }
 
-  /** Adds each policy to its part of the download: the service, one of its zones, or its tags. */
+  /** Adds each policy to the right list in the download response: the service's policies, the policies of a zone, or the tag-based policies. */
   static void addPolicies(ServicePolicies all, List<RangerPolicy> policies) {
     List<RangerPolicy> outsideZones = new ArrayList<>();
     List<RangerPolicy> tagPolicies = new ArrayList<>();

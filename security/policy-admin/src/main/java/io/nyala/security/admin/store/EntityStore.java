@@ -10,8 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
 /**
- * Runs transactions over the policy database. Writing transactions run one after the other: a lock
- * orders those of this process, and a row lock orders those of several processes. Version numbers
+ * Runs transactions over the policy database. Writing transactions run one after the other: a Java lock serializes them within this process, and a database row lock serializes them across processes. Version numbers
  * therefore grow without gaps or duplicates.
  */
 final class EntityStore {
@@ -47,7 +46,7 @@ final class EntityStore {
     return runExclusively(work, true);
   }
 
-  /** Works as {@link #write}, but rolls the transaction back. */
+  /** Runs a transaction like {@link #write}, but rolls the transaction back. */
   <T> T dryRun(Work<T> work) {
     return runExclusively(work, false);
   }

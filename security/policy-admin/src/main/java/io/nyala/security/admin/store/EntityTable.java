@@ -19,7 +19,7 @@ import org.apache.ranger.plugin.model.RangerBaseModelObject;
  * @param serviceOf returns the service to which an object belongs, or an empty string if there is
  *     none
  * @param nameOf returns a name that is unique within the service
- * @param signatureOf returns a value that is equal for objects on the same resources, or an empty
+ * @param signatureOf returns a fingerprint of the resources that an object covers, or an empty
  *     string if the object has no resources
  */
 record EntityTable<T extends RangerBaseModelObject>(

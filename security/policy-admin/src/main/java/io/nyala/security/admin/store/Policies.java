@@ -137,7 +137,9 @@ public final class Policies {
     deleteAll(List.of(id), user);
   }
 
-  /** Deletes several policies; either all or none. */
+  /**
+   * Deletes several policies in one transaction.
+   */
   public void deleteAll(Collection<Long> ids, String user) {
     store.write(
         connection -> {
@@ -155,7 +157,7 @@ public final class Policies {
   }
 
   /**
-   * Creates policies, or replaces those with the same service, zone and name; either all or none.
+   * Creates policies, or replaces those with the same service, zone and name, in one transaction.
    *
    * @param override whether to delete all other policies of the imported policies' services
    * @return number of imported policies

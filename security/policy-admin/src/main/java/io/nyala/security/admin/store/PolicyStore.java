@@ -63,13 +63,15 @@ public final class PolicyStore {
     return history;
   }
 
-  /** Returns all states that an object had, the oldest first. */
+  /**
+   * Returns all recorded versions of an object, the oldest first.
+   */
   public List<Revision> revisions(String kind, long id) {
     return store.read(connection -> Revisions.of(connection, kind, id));
   }
 
   /**
-   * Returns whether a user is the only author of an object. Returns false if old states were
+   * Returns whether a user is the only author of an object. Returns false if old revisions were
    * deleted, because their authors are not known.
    */
   public boolean isOnlyAuthor(String user, String kind, long id) {
@@ -80,14 +82,16 @@ public final class PolicyStore {
   }
 
   /**
-   * Deletes the differences between old versions of policies. Plugins with an older version then
+   * Deletes old entries from the {@link ChangeLog}, which incremental downloads use. Plugins with an older version then
    * download everything.
    */
   public void purgeDifferences(long beforeMillis) {
     store.write(connection -> ChangeLog.purge(connection, beforeMillis));
   }
 
-  /** Deletes old states of objects. The current state of each object is kept. */
+  /**
+   * Deletes old revisions of objects. The latest revision of each object is kept.
+   */
   public RangerPurgeResult purgeRevisions(long beforeMillis) {
     return store.write(
         connection -> {

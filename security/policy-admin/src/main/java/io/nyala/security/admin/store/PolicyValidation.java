@@ -25,7 +25,7 @@ import org.apache.ranger.plugin.model.validation.RangerServiceDefHelper;
 import org.apache.ranger.plugin.util.ServiceDefUtil;
 
 /**
- * Finds mistakes in policies that Ranger's own validator accepts: unknown names, wildcards where
+ * Finds mistakes in policies that Ranger's own validator does not detect: unknown names, wildcards where
  * names are taken literally, and conditions that cannot be evaluated. The policy engine would
  * silently give such policies less effect than their author intended.
  */
@@ -45,7 +45,8 @@ final class PolicyValidation {
    * @param definition definition of the policy's service
    */
   PolicyValidation(RangerServiceDef definition, Collection<String> knownRoles) {
-    // As in the policy engine, the resources of masks and row filters inherit omitted properties.
+    // Normalizes the definition as Ranger's policy engine does. The resource definitions for masks
+    // and row filters then inherit their omitted properties.
     this.serviceDef = ServiceDefUtil.normalize(PolicyJson.copy(definition, RangerServiceDef.class));
     this.helper = new RangerServiceDefHelper(serviceDef, false);
     this.knownRoles = Set.copyOf(knownRoles);

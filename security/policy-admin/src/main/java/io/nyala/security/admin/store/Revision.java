@@ -3,7 +3,7 @@ package io.nyala.security.admin.store;
 import java.util.Locale;
 
 /**
- * One recorded state of an object, with author and time.
+ * One recorded version of an object in the policy store, such as a policy or a role, with author and time.
  *
  * @param kind for example {@code policy}
  * @param version version of the object; a deletion also increments the version
@@ -20,7 +20,9 @@ public record Revision(
     String author,
     long timeMillis,
     String json) {
-  /** The change that led to the state. */
+  /**
+   * The kind of change that created the revision.
+   */
   public enum Action {
     CREATE,
     UPDATE,

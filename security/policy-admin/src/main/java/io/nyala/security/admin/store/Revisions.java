@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The table of all states that objects had. Rows are added and purged, but never changed. */
+/**
+ * The database table with the history of all objects in the policy store, one {@link Revision} per row. Rows are added and purged, but never changed.
+ */
 final class Revisions {
   private static final String COLUMNS =
       "kind, id, version, service, action, author, time_millis, json";
@@ -30,7 +32,7 @@ final class Revisions {
     }
   }
 
-  /** Returns all states of one object, the oldest first. */
+  /** Returns all revisions of one object, the oldest first. */
   static List<Revision> of(Connection connection, String kind, long id) throws SQLException {
     return query(connection, "kind = ? AND id = ? ORDER BY version", kind, id);
   }
@@ -56,7 +58,7 @@ final class Revisions {
     return latest.stream().filter(each -> each.action() != Revision.Action.DELETE).toList();
   }
 
-  /** Returns the number of stored states. */
+  /** Returns the number of stored revisions. */
   static long count(Connection connection) throws SQLException {
     try (PreparedStatement query = connection.prepareStatement("SELECT COUNT(*) FROM revision");
         ResultSet row = query.executeQuery()) {
@@ -66,10 +68,10 @@ final class Revisions {
   }
 
   /**
-   * Deletes states that were replaced before a given time. The current state of each object is
+   * Deletes revisions that were superseded before a given time. The current revision of each object is
    * kept.
    *
-   * @return number of deleted states
+   * @return number of deleted revisions
    */
   static int purge(Connection connection, long timeMillis) throws SQLException {
     try (PreparedStatement delete =

@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the lookups that Ranger's validators need from Ranger's store interfaces, within one
- * transaction. A dynamic proxy forwards each call to the method of this class with the same name.
+ * Lets Ranger's validators read the policy database within one transaction. The validators expect Ranger's store interfaces. A dynamic proxy forwards each call to the method of this class with the same name.
  * The methods are those of {@code ServiceStore} and {@code SecurityZoneStore} that the validators
  * call; these interfaces have hundreds of other methods.
  */

@@ -43,8 +43,7 @@ record VersionedObjects(InstantSource clock) {
   }
 
   /**
-   * Updates an object. Callers who read an older version must read the object again, because they
-   * would overwrite a change that they have not seen.
+   * Updates an object. Uses optimistic locking: the update fails if the caller has read an older version, because it would overwrite a change that the caller has not seen.
    *
    * @throws PolicyAdminException 409 if the object has a version that is not the current one
    */
@@ -70,7 +69,7 @@ record VersionedObjects(InstantSource clock) {
     Revisions.add(connection, revision(table, object, Revision.Action.UPDATE));
   }
 
-  /** Deletes an object. The deletion gets a version of its own, which is set in the object. */
+  /** Deletes an object. The history records the deletion as a new version, and the version number of {@code old} is incremented accordingly. */
   <T extends RangerBaseModelObject> void delete(
       Connection connection, EntityTable<T> table, T old, String user) throws SQLException {
     table.delete(connection, old.getId());
