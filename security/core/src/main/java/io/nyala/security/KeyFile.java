@@ -40,21 +40,21 @@ public final class KeyFile {
       Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
       permissions.retainAll(NON_OWNER_PERMISSIONS);
       if (!permissions.isEmpty()) {
-        throw invalid(key, file, "can be read or written by other users; run chmod 600 on it");
+        throw invalidKeyFileError(key, file, "can be read or written by other users; run chmod 600 on it");
       }
       byte[] bytes = HexFormat.of().parseHex(Files.readString(file).strip());
       if (bytes.length != BYTES) {
-        throw invalid(key, file, "does not contain 64 hexadecimal digits");
+        throw invalidKeyFileError(key, file, "does not contain 64 hexadecimal digits");
       }
       return bytes;
     } catch (IllegalArgumentException notAKey) {
-      throw invalid(key, file, "does not contain 64 hexadecimal digits");
+      throw invalidKeyFileError(key, file, "does not contain 64 hexadecimal digits");
     } catch (IOException e) {
-      throw invalid(key, file, "cannot be read");
+      throw invalidKeyFileError(key, file, "cannot be read");
     }
   }
 
-  private static NyalaException invalid(ConfigKey<String> key, Path file, String problem) {
+  private static NyalaException invalidKeyFileError(ConfigKey<String> key, Path file, String problem) {
     return new NyalaException(
         ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + file + " " + problem + ".");
   }

@@ -68,7 +68,7 @@ final class ConstraintAnalyzer {
   }
 
   private void validateDefault(String text, Column column) {
-    DataType type = CallBuilder.type(analyzeDefault(text, oneRow()));
+    DataType type = CallBuilder.type(analyzeDefault(text, singleRowInput()));
     if (!type.equals(column.type())) {
       throw invalidConstraintError(
           "Invalid type: "
@@ -85,7 +85,7 @@ final class ConstraintAnalyzer {
         "Invalid CHECK constraint expression: " + text + ". Invalid Constraint syntax ";
     List<RexNode> nulls = new ArrayList<>();
     columns.forEach(column -> nulls.add(environment.rexBuilder().literal(null, column.type())));
-    RelNode row = Projection.of(oneRow(), nulls);
+    RelNode row = Projection.of(singleRowInput(), nulls);
     RexNode condition;
     try {
       condition = createAnalyzer(row, columns).analyze(environment.parser().parseExpression(text));
@@ -107,7 +107,7 @@ final class ConstraintAnalyzer {
     }
   }
 
-  private RelNode oneRow() {
+  private RelNode singleRowInput() {
     return LogicalValues.createOneRow(environment.cluster());
   }
 
@@ -143,7 +143,7 @@ final class ConstraintAnalyzer {
    *     example a subquery
    */
   SqlExpression defaultExpression(String text) {
-    analyzeDefault(text, oneRow());
+    analyzeDefault(text, singleRowInput());
     return environment.parser().parseExpression(text);
   }
 

@@ -91,11 +91,11 @@ final class MaterializedViewAnalyzer {
             rewrites.apply(definition.queryText(), definition.queryStart())),
         table.withRoot(distributeAndSort(create, table.root(), columns)),
         sources,
-        arrangementParameters(create));
+        distributionAndSortParameters(create));
   }
 
   /** Returns the table parameters in which Hive records DISTRIBUTED ON and SORTED ON. */
-  private static Map<String, String> arrangementParameters(CreateMaterializedView create) {
+  private static Map<String, String> distributionAndSortParameters(CreateMaterializedView create) {
     Map<String, String> parameters = new HashMap<>();
     if (!create.distributeColumns().isEmpty()) {
       parameters.put(DISTRIBUTE_COLUMNS, toJsonArray(create.distributeColumns()));

@@ -115,12 +115,12 @@ final class ViewCandidates {
   private Optional<ViewCandidate> tryCandidate(TableSnapshot view, RelOptCluster cluster) {
     try {
       AccessTracker firstPass = AccessTracker.create(context);
-      analyzeView(view, environment(cluster, firstPass));
+      analyzeView(view, createAnalysisContext(cluster, firstPass));
       Optional<GrantedAccess> access = firstPass.unrestrictedAccess();
       if (access.isEmpty() || firstPass.readsSession()) {
         return Optional.empty();
       }
-      Optional<ViewTrees> rows = analyzeView(view, environment(cluster, firstPass.secondPass()));
+      Optional<ViewTrees> rows = analyzeView(view, createAnalysisContext(cluster, firstPass.secondPass()));
       return rows.map(
           found ->
               new ViewCandidate(
@@ -132,7 +132,7 @@ final class ViewCandidates {
     }
   }
 
-  private AnalysisContext environment(RelOptCluster cluster, AccessTracker accesses) {
+  private AnalysisContext createAnalysisContext(RelOptCluster cluster, AccessTracker accesses) {
     return AnalysisContext.create(
         new AnalysisContext.Services(
             context, parser, functions, cluster, accesses, QueryAnalyzer::analyze));

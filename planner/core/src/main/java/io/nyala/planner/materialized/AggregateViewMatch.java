@@ -175,11 +175,11 @@ final class AggregateViewMatch {
       if (query.getGroupCount() == 0) {
         return view.getGroupCount() == 0 && joinMatch.isExact();
       }
-      List<RexNode> queryItem = new ArrayList<>();
+      List<RexNode> queryKeys = new ArrayList<>();
       for (int key : query.getGroupSet()) {
-        queryItem.add(equalities.canonicalize(input.outputs().get(key)));
+        queryKeys.add(equalities.canonicalize(input.outputs().get(key)));
       }
-      return canonicalViewKeys().stream().allMatch(queryItem::contains);
+      return canonicalViewKeys().stream().allMatch(queryKeys::contains);
     }
 
     private List<RexNode> canonicalViewKeys() {
@@ -207,16 +207,16 @@ final class AggregateViewMatch {
      * Returns the view's column that stores the result of the same function over the same
      * arguments.
      */
-    private Optional<RexNode> storedAggregate(AggregateCall queryItem, SqlAggFunction function) {
-      List<RexNode> values = canonicalArguments(queryItem);
+    private Optional<RexNode> storedAggregate(AggregateCall queryCall, SqlAggFunction function) {
+      List<RexNode> values = canonicalArguments(queryCall);
       for (int i = 0; i < view.getAggCallList().size(); i++) {
         AggregateCall call = view.getAggCallList().get(i);
         int field = scanFieldByOutput[view.getGroupCount() + i];
         if (field >= 0
             && call.getAggregation().equals(function)
-            && call.isDistinct() == queryItem.isDistinct()
+            && call.isDistinct() == queryCall.isDistinct()
             && hasNoModifiers(call)
-            && hasNoModifiers(queryItem)
+            && hasNoModifiers(queryCall)
             && values.equals(
                 call.getArgList().stream()
                     .map(block.outputs()::get)

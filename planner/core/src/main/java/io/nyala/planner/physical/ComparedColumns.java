@@ -45,14 +45,14 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
     for (RexNode operand : operands(conjuncts, leftCount)) {
       if (needsOwnColumn(operand)) {
         (isLeft(operand, leftCount) ? left : right)
-            .addIfAbsent(relativeToOwnSide(operand, leftCount));
+            .addIfAbsent(shiftToInputFields(operand, leftCount));
       }
     }
     int firstRight = leftCount + left.size();
     IntUnaryOperator remapField = index -> index < leftCount ? index : index + left.size();
     List<RexNode> replaced = new ArrayList<>();
     for (RexNode conjunct : conjuncts) {
-      if (!comparesSides(conjunct, leftCount)) {
+      if (!isRangeComparisonAcrossInputs(conjunct, leftCount)) {
         replaced.add(RelNodes.shift(conjunct, remapField));
         continue;
       }
@@ -61,7 +61,7 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
         int position =
             isLeft(operand, leftCount)
                 ? leftCount + left.indexOf(operand)
-                : firstRight + rightCount + right.indexOf(relativeToOwnSide(operand, leftCount));
+                : firstRight + rightCount + right.indexOf(shiftToInputFields(operand, leftCount));
         columns.add(
             needsOwnColumn(operand)
                 ? new RexInputRef(position, operand.getType())
@@ -78,7 +78,7 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
 
   private static List<RexNode> operands(List<RexNode> conjuncts, int leftCount) {
     return conjuncts.stream()
-        .filter(conjunct -> comparesSides(conjunct, leftCount))
+        .filter(conjunct -> isRangeComparisonAcrossInputs(conjunct, leftCount))
         .flatMap(conjunct -> ((RexCall) conjunct).getOperands().stream())
         .toList();
   }
@@ -86,7 +86,7 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
   /**
    * Returns whether the conjunct is a range comparison whose operands refer to different inputs of the join.
    */
-  private static boolean comparesSides(RexNode conjunct, int leftCount) {
+  private static boolean isRangeComparisonAcrossInputs(RexNode conjunct, int leftCount) {
     boolean isRangeComparison =
         switch (conjunct.getKind()) {
           case LESS_THAN, LESS_THAN_OR_EQUAL, GREATER_THAN, GREATER_THAN_OR_EQUAL -> true;
@@ -110,7 +110,7 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
   /**
    * Shifts the field references of an operand from the joined row to the join input that the operand reads.
    */
-  private static RexNode relativeToOwnSide(RexNode operand, int leftCount) {
+  private static RexNode shiftToInputFields(RexNode operand, int leftCount) {
     return isLeft(operand, leftCount)
         ? operand
         : RelNodes.shift(operand, index -> index - leftCount);

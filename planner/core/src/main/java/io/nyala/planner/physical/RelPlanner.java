@@ -314,7 +314,7 @@ final class RelPlanner {
     boolean inPlace =
         inputs.stream().allMatch(PhysicalRel::isSingle)
             || inputs.stream().allMatch(input -> input.placement() instanceof Placement.Source)
-            || inputs.stream().allMatch(input -> isBucketedAs(input, inputs.get(0)))
+            || inputs.stream().allMatch(input -> hasSameBucketCount(input, inputs.get(0)))
             || inputs.stream().allMatch(input -> input.placement() instanceof Placement.Hashed);
     if (!inPlace) {
       return fragments.distributeEvenly(inputs, estimate);
@@ -332,7 +332,7 @@ final class RelPlanner {
    * Returns whether two inputs have the same number of buckets. With different numbers, a union
    * would be limited to as many tasks as their greatest common divisor.
    */
-  private static boolean isBucketedAs(PhysicalRel input, PhysicalRel first) {
+  private static boolean hasSameBucketCount(PhysicalRel input, PhysicalRel first) {
     return input.placement() instanceof Placement.Bucketed buckets
         && first.placement() instanceof Placement.Bucketed firstBuckets
         && buckets.buckets() == firstBuckets.buckets();

@@ -84,7 +84,7 @@ final class WritePlanner {
   static RelNode withPartitionValues(RelNode rows, WriteSpec write) {
     return write.iceberg().isPresent()
         ? withIcebergPartitions(rows, write)
-        : withOneDefaultPartition(rows, write);
+        : withNullForDefaultPartition(rows, write);
   }
 
   /** Inserts the results of an Iceberg table's partition transforms after the stored columns. */
@@ -130,7 +130,7 @@ final class WritePlanner {
   /**
    * For a full ACID table, replaces by NULL all partition values that are stored in Hive's default partition. Otherwise the rows of that one partition would have different keys and could go to different writers.
    */
-  private static RelNode withOneDefaultPartition(RelNode rows, WriteSpec write) {
+  private static RelNode withNullForDefaultPartition(RelNode rows, WriteSpec write) {
     if (write.keyed().isEmpty() || write.dynamicPartitionColumns().isEmpty()) {
       return rows;
     }
@@ -141,7 +141,7 @@ final class WritePlanner {
       RexNode value = row.get(position);
       if (column.type().isCharacter()) {
         List<RexNode> operands = new ArrayList<>();
-        for (String name : defaultNames(column.type())) {
+        for (String name : defaultPartitionValues(column.type())) {
           operands.add(
               builder.makeCall(
                   SqlStdOperatorTable.EQUALS, value, builder.literal(name, column.type())));
@@ -160,7 +160,7 @@ final class WritePlanner {
   /**
    * Returns the string values that are stored in Hive's default partition, except those too long for the type.
    */
-  private static List<String> defaultNames(DataType type) {
+  private static List<String> defaultPartitionValues(DataType type) {
     int length =
         type instanceof DataType.VarcharType varchar
             ? varchar.length()

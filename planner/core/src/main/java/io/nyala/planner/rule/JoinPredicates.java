@@ -43,10 +43,10 @@ final class JoinPredicates {
     this.rightFields =
         ImmutableBitSet.range(leftCount, leftCount + join.getRight().getRowType().getFieldCount());
     for (RexNode predicate : fromAbove) {
-      placeFromAbove(predicate);
+      placeFilterConjunct(predicate);
     }
     for (RexNode conjunct : fromCondition) {
-      placeFromCondition(conjunct);
+      placeJoinConjunct(conjunct);
     }
     inferAcrossKeys();
   }
@@ -67,7 +67,7 @@ final class JoinPredicates {
     return above;
   }
 
-  private void placeFromAbove(RexNode predicate) {
+  private void placeFilterConjunct(RexNode predicate) {
     ImmutableBitSet fields = RelOptUtil.InputFinder.bits(predicate);
     boolean keepsLeft = type != JoinRelType.RIGHT && type != JoinRelType.FULL;
     boolean keepsRight = type == JoinRelType.INNER || type == JoinRelType.RIGHT;
@@ -83,7 +83,7 @@ final class JoinPredicates {
     }
   }
 
-  private void placeFromCondition(RexNode original) {
+  private void placeJoinConjunct(RexNode original) {
     RexNode factored = RexUtil.pullFactors(join.getCluster().getRexBuilder(), original);
     for (RexNode conjunct : RelOptUtil.conjunctions(factored)) {
       ImmutableBitSet fields = RelOptUtil.InputFinder.bits(conjunct);
@@ -159,8 +159,8 @@ final class JoinPredicates {
 
   /** Derives conditions for one key of an equality from conditions on the other key. */
   private void inferAcrossKeys() {
-    Map<Integer, List<RexNode>> leftPredicatesByColumn = byOnlyColumn(left);
-    Map<Integer, List<RexNode>> rightPredicatesByColumn = byOnlyColumn(right);
+    Map<Integer, List<RexNode>> leftPredicatesByColumn = groupBySingleColumn(left);
+    Map<Integer, List<RexNode>> rightPredicatesByColumn = groupBySingleColumn(right);
     boolean leftToRight =
         type == JoinRelType.INNER
             || type == JoinRelType.SEMI
@@ -216,7 +216,7 @@ final class JoinPredicates {
   /**
    * Groups the cheap single-column predicates by the column that they read.
    */
-  private static Map<Integer, List<RexNode>> byOnlyColumn(Set<RexNode> predicates) {
+  private static Map<Integer, List<RexNode>> groupBySingleColumn(Set<RexNode> predicates) {
     Map<Integer, List<RexNode>> byColumn = new HashMap<>();
     for (RexNode predicate : predicates) {
       ImmutableBitSet fields = RelOptUtil.InputFinder.bits(predicate);

@@ -174,7 +174,7 @@ public final class Selectivity {
   private static double ofInList(List<RexNode> operands, List<ColumnEstimate> columns) {
     Integer column = column(operands.get(0));
     double shareOfOneValue =
-        column == null ? DEFAULT_EQUALITY_SELECTIVITY : equalToConstant(columns.get(column));
+        column == null ? DEFAULT_EQUALITY_SELECTIVITY : equalitySelectivity(columns.get(column));
     return Math.min(1, shareOfOneValue * (operands.size() - 1));
   }
 
@@ -202,10 +202,10 @@ public final class Selectivity {
         && (value < estimate.low() || value > estimate.high())) {
       return 0.5 / Math.max(1, distinctOrDefault(columns, column, 100));
     }
-    return equalToConstant(estimate);
+    return equalitySelectivity(estimate);
   }
 
-  private static double equalToConstant(ColumnEstimate column) {
+  private static double equalitySelectivity(ColumnEstimate column) {
     return column.hasDistinct()
         ? (1 - column.nullFraction()) / Math.max(1, column.distinctValues())
         : DEFAULT_EQUALITY_SELECTIVITY;

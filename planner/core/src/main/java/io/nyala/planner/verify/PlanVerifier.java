@@ -51,7 +51,7 @@ public final class PlanVerifier {
       boolean isProtectedTree,
       boolean forbidsSubqueries) {
     if (!types(expected).equals(types(rel.getRowType()))) {
-      throw violation(
+      throw violationError(
           phase, "the row type changed from " + types(expected) + " to " + types(rel.getRowType()));
     }
     if (forbidsSubqueries && SubqueryRemoval.containsSubQuery(rel)) {
@@ -77,10 +77,10 @@ public final class PlanVerifier {
   private void verifyNode(
       String phase, RelNode rel, boolean insideProtectedScan, boolean forbidsSubqueries) {
     if (rel instanceof StoredScan && !insideProtectedScan) {
-      throw violation(phase, "a table scan is outside a protected scan");
+      throw violationError(phase, "a table scan is outside a protected scan");
     }
     if (rel instanceof MultiJoin) {
-      throw violation(phase, "the order of a join was not chosen");
+      throw violationError(phase, "the order of a join was not chosen");
     }
     if (rel instanceof SecureScan scan) {
       verifySecureScan(phase, scan);
@@ -123,7 +123,7 @@ public final class PlanVerifier {
             int index = reference.getIndex();
             if (index >= fields.size()
                 || !fields.get(index).equals(RelTypes.toDataType(reference.getType()))) {
-              throw violation(phase, "a column reference does not match its field");
+              throw violationError(phase, "a column reference does not match its field");
             }
             return reference;
           }
@@ -134,18 +134,18 @@ public final class PlanVerifier {
     for (RexNode conjunct : scan.pushed()) {
       for (int field : RelOptUtil.InputFinder.bits(conjunct)) {
         if (scan.isMasked(field)) {
-          throw violation(
+          throw violationError(
               phase, "a condition on a masked column was moved below the policy of a scan");
         }
       }
       if (!Leakproof.isLeakproof(conjunct)) {
-        throw violation(
+        throw violationError(
             phase, "a condition that is not leakproof was moved below the policy of a scan");
       }
     }
     collectReadColumns(phase, scan, scan.inner(), new HashSet<>());
     if (!scan.decision().table().equals(scan.table().name().toString())) {
-      throw violation(phase, "the decision of a scan is for another table");
+      throw violationError(phase, "the decision of a scan is for another table");
     }
   }
 
@@ -158,7 +158,7 @@ public final class PlanVerifier {
       Set<String> readColumns = new HashSet<>();
       collectReadColumns("all", scan, scan.inner(), readColumns);
       if (!new HashSet<>(scan.decision().columns()).containsAll(readColumns)) {
-        throw violation("all", "the decision of a scan does not cover all columns it reads");
+        throw violationError("all", "the decision of a scan does not cover all columns it reads");
       }
       verifyDecisions(scan.inner());
     }
@@ -173,7 +173,7 @@ public final class PlanVerifier {
       String phase, SecureScan owner, RelNode rel, Set<String> readColumns) {
     if (rel instanceof StoredScan scan) {
       if (!scan.table().name().equals(owner.table().name())) {
-        throw violation(phase, "a protected scan reads another table");
+        throw violationError(phase, "a protected scan reads another table");
       }
       for (int i = 0; i < scan.columns().size(); i++) {
         readColumns.add(scan.column(i).name());
@@ -189,7 +189,7 @@ public final class PlanVerifier {
     }
   }
 
-  private static NyalaException violation(String phase, String description) {
+  private static NyalaException violationError(String phase, String description) {
     return new NyalaException(
         ErrorCode.INTERNAL_ERROR,
         "plan verification failed after phase " + phase + ": " + description);

@@ -207,21 +207,21 @@ public final class AuditFile implements AuditLog, AutoCloseable {
   public void record(AuditRecord record) {
     QueueItem entry = new QueueItem(record, null);
     if (isWriteFailing) {
-      throw auditUnavailable("The audit log cannot be written, so all access is denied.");
+      throw auditUnavailableError("The audit log cannot be written, so all access is denied.");
     }
     if (closed) {
-      throw auditUnavailable("The audit log is closed, so all access is denied.");
+      throw auditUnavailableError("The audit log is closed, so all access is denied.");
     }
     if (!queue.offer(entry)) {
       if (whenFull == WhenFull.DENY) {
-        throw auditUnavailable("The audit queue is full, so access is denied. Retry later.");
+        throw auditUnavailableError("The audit queue is full, so access is denied. Retry later.");
       }
       enqueueBlocking(entry);
     }
     // The writer thread may have stopped after "closed" was checked and before the entry was
     // queued. If the entry is still in the queue, it was not written.
     if (closed && queue.remove(entry)) {
-      throw auditUnavailable("The audit log is closed, so all access is denied.");
+      throw auditUnavailableError("The audit log is closed, so all access is denied.");
     }
   }
 
@@ -234,16 +234,16 @@ public final class AuditFile implements AuditLog, AutoCloseable {
     try {
       while (!queue.offer(entry, 100, TimeUnit.MILLISECONDS)) {
         if (isWriteFailing || closed) {
-          throw auditUnavailable("The audit log cannot be written, so all access is denied.");
+          throw auditUnavailableError("The audit log cannot be written, so all access is denied.");
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw auditUnavailable("Interrupted while waiting for the audit log.");
+      throw auditUnavailableError("Interrupted while waiting for the audit log.");
     }
   }
 
-  private static NyalaException auditUnavailable(String message) {
+  private static NyalaException auditUnavailableError(String message) {
     return new NyalaException(ErrorCode.POLICY_UNAVAILABLE, message);
   }
 

@@ -193,10 +193,10 @@ public final class DelegationTokens {
     try {
       token.decodeFromUrlString(text);
     } catch (IOException | RuntimeException e) {
-      throw invalidToken();
+      throw invalidTokenError();
     }
     if (!MessageDigest.isEqual(token.getPassword(), mac(token.getIdentifier()))) {
-      throw invalidToken();
+      throw invalidTokenError();
     }
     return token.getIdentifier();
   }
@@ -206,19 +206,19 @@ public final class DelegationTokens {
     try {
       identifier = TokenIdentifier.read(bytes);
     } catch (IOException | RuntimeException e) {
-      throw invalidToken();
+      throw invalidTokenError();
     }
     long now = clock.millis();
     OptionalLong expiry = register.expiry(tokenId(identifier, bytes));
     // Executors can write to the register, so its expiry alone cannot be trusted. Executors cannot
     // forge an identifier, so the maximum date in the identifier is checked as well.
     if (expiry.isEmpty() || expiry.getAsLong() <= now || identifier.getMaxDate() <= now) {
-      throw invalidToken();
+      throw invalidTokenError();
     }
     return identifier;
   }
 
-  private static NyalaException invalidToken() {
+  private static NyalaException invalidTokenError() {
     return new NyalaException(
         ErrorCode.AUTHENTICATION_FAILED,
         "The delegation token has expired, was cancelled or belongs to another service."

@@ -27,18 +27,18 @@ final class LdapSettings {
 
   static void check(SiteConfiguration configuration) {
     if (urls(configuration).isEmpty()) {
-      throw invalid(LdapKeys.URLS, "is empty, but logins by password are enabled.");
+      throw invalidConfigurationError(LdapKeys.URLS, "is empty, but logins by password are enabled.");
     }
     if (configuration.get(LdapKeys.USER_BASE).isEmpty()) {
-      throw invalid(LdapKeys.USER_BASE, "is required to find users.");
+      throw invalidConfigurationError(LdapKeys.USER_BASE, "is required to find users.");
     }
     if (!configuration.get(LdapKeys.GROUPS_REQUIRED).isBlank()
         && configuration.get(LdapKeys.GROUP_BASE).isEmpty()) {
-      throw invalid(LdapKeys.GROUP_BASE, "is required to check the groups of users.");
+      throw invalidConfigurationError(LdapKeys.GROUP_BASE, "is required to check the groups of users.");
     }
     if (configuration.get(LdapKeys.BIND_NAME).isEmpty()
         != configuration.get(LdapKeys.BIND_PASSWORD_FILE).isEmpty()) {
-      throw invalid(
+      throw invalidConfigurationError(
           LdapKeys.BIND_NAME,
           "this key and " + LdapKeys.BIND_PASSWORD_FILE.name() + " must be set together.");
     }
@@ -52,10 +52,10 @@ final class LdapSettings {
     try {
       Filter.create(text.replace(placeholder, "x"));
     } catch (LDAPException e) {
-      throw invalid(key, "is not a valid LDAP filter: " + e.getMessage());
+      throw invalidConfigurationError(key, "is not a valid LDAP filter: " + e.getMessage());
     }
     if (!text.contains(placeholder)) {
-      throw invalid(key, "does not contain " + placeholder + ".");
+      throw invalidConfigurationError(key, "does not contain " + placeholder + ".");
     }
   }
 
@@ -68,11 +68,11 @@ final class LdapSettings {
       try {
         LDAPURL url = new LDAPURL(text);
         if (!url.getScheme().equals("ldaps") && !Loopback.isLoopbackHost(url.getHost())) {
-          throw invalid(LdapKeys.URLS, text + " would send passwords unencrypted. Use ldaps.");
+          throw invalidConfigurationError(LdapKeys.URLS, text + " would send passwords unencrypted. Use ldaps.");
         }
         urls.add(url);
       } catch (LDAPException e) {
-        throw invalid(LdapKeys.URLS, text + " is not a valid LDAP URL: " + e.getMessage());
+        throw invalidConfigurationError(LdapKeys.URLS, text + " is not a valid LDAP URL: " + e.getMessage());
       }
     }
     return urls;
@@ -95,7 +95,7 @@ final class LdapSettings {
       context.init(null, trust.getTrustManagers(), null);
       return context.getSocketFactory();
     } catch (IOException | GeneralSecurityException e) {
-      throw invalid(LdapKeys.TRUST_STORE, file + " cannot be read: " + e.getMessage());
+      throw invalidConfigurationError(LdapKeys.TRUST_STORE, file + " cannot be read: " + e.getMessage());
     }
   }
 
@@ -109,11 +109,11 @@ final class LdapSettings {
           ? ""
           : Files.readAllLines(Path.of(file)).stream().findFirst().orElse("");
     } catch (IOException e) {
-      throw invalid(key, file + " cannot be read.");
+      throw invalidConfigurationError(key, file + " cannot be read.");
     }
   }
 
-  private static NyalaException invalid(ConfigKey<?> key, String problem) {
+  private static NyalaException invalidConfigurationError(ConfigKey<?> key, String problem) {
     return new NyalaException(ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + problem);
   }
 }

@@ -69,7 +69,7 @@ public final class PrincipalMapping {
         String number = matcher.group(1);
         int index = number.isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(number);
         if (index > parts.length) {
-          throw principalRefused(
+          throw principalRefusedError(
               String.join("/", parts) + "@" + realm,
               "a rule of nyala.kerberos.auth.to.local uses the component $"
                   + number
@@ -103,7 +103,7 @@ public final class PrincipalMapping {
     while (end < matcher.regionEnd()) {
       matcher.region(end, matcher.regionEnd());
       if (!matcher.lookingAt()) {
-        throw invalidRule(rules.substring(end).strip(), null);
+        throw invalidRuleError(rules.substring(end).strip(), null);
       }
       parsed.add(parseRule(matcher));
       end = matcher.end();
@@ -125,11 +125,11 @@ public final class PrincipalMapping {
           rule.group(6) != null,
           rule.group(7) != null);
     } catch (PatternSyntaxException | NumberFormatException e) {
-      throw invalidRule(rule.group().strip(), e);
+      throw invalidRuleError(rule.group().strip(), e);
     }
   }
 
-  private static NyalaException invalidRule(String rule, @Nullable Exception cause) {
+  private static NyalaException invalidRuleError(String rule, @Nullable Exception cause) {
     String message =
         "nyala.kerberos.auth.to.local: invalid rule "
             + rule
@@ -148,10 +148,10 @@ public final class PrincipalMapping {
   public String userOf(String principal) {
     int at = principal.lastIndexOf('@');
     if (at <= 0) {
-      throw principalRefused(principal, "it has no realm");
+      throw principalRefusedError(principal, "it has no realm");
     }
     if (principal.indexOf('@') < at) {
-      throw principalRefused(principal, "its name contains an @");
+      throw principalRefusedError(principal, "its name contains an @");
     }
     String realm = principal.substring(at + 1);
     String[] parts = principal.substring(0, at).split("/", -1);
@@ -161,17 +161,17 @@ public final class PrincipalMapping {
         return requireSafeName(principal, name.get());
       }
     }
-    throw principalRefused(principal, "no rule of nyala.kerberos.auth.to.local maps it");
+    throw principalRefusedError(principal, "no rule of nyala.kerberos.auth.to.local maps it");
   }
 
   private static String requireSafeName(String principal, String name) {
     if (!SafeNames.isSafe(name)) {
-      throw principalRefused(principal, "the user name has characters that are not allowed");
+      throw principalRefusedError(principal, "the user name has characters that are not allowed");
     }
     return name;
   }
 
-  private static NyalaException principalRefused(String principal, String reason) {
+  private static NyalaException principalRefusedError(String principal, String reason) {
     String sanitizedPrincipal = principal.replaceAll("[^A-Za-z0-9_.@/+-]", "?");
     return new NyalaException(
         ErrorCode.AUTHENTICATION_FAILED,

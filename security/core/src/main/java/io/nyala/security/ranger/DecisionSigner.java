@@ -41,13 +41,13 @@ public final class DecisionSigner implements DecisionVerifier {
   @Override
   public void verify(AccessDecision decision, String queryId) {
     if (!hasValidMac(decision)) {
-      throw invalid(decision, "is not signed by this cluster");
+      throw invalidDecisionError(decision, "is not signed by this cluster");
     }
     if (!decision.queryId().equals(queryId)) {
-      throw invalid(decision, "belongs to another query");
+      throw invalidDecisionError(decision, "belongs to another query");
     }
     if (clock.millis() > decision.expiresAtMillis()) {
-      throw invalid(decision, "has expired; run the query again");
+      throw invalidDecisionError(decision, "has expired; run the query again");
     }
   }
 
@@ -59,7 +59,7 @@ public final class DecisionSigner implements DecisionVerifier {
     }
   }
 
-  private static NyalaException invalid(AccessDecision decision, String problem) {
+  private static NyalaException invalidDecisionError(AccessDecision decision, String problem) {
     return new NyalaException(
         ErrorCode.INVALID_DECISION,
         "The access decision for table " + decision.table() + " " + problem + ".");

@@ -229,7 +229,7 @@ final class ComparisonBuilder {
 
   /** Returns the type to which all the values are converted for the comparison. */
   private DataType commonType(List<RexNode> values, Location location) {
-    Optional<DataType> narrowed = narrowedType(values);
+    Optional<DataType> narrowed = castFreeComparisonType(values);
     if (narrowed.isPresent()) {
       return narrowed.get();
     }
@@ -254,7 +254,7 @@ final class ComparisonBuilder {
    * Returns the type of the non-literal values if the comparison can use that type. It must be an exact numeric type, and every literal must convert to it without loss. The column then needs no cast, and file
    * readers can use the comparison to skip data.
    */
-  private Optional<DataType> narrowedType(List<RexNode> values) {
+  private Optional<DataType> castFreeComparisonType(List<RexNode> values) {
     DataType type = null;
     for (RexNode value : values) {
       if (!(value instanceof RexLiteral)) {

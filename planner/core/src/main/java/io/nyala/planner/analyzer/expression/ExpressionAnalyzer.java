@@ -467,7 +467,7 @@ public final class ExpressionAnalyzer {
       case AGGREGATE, DISTINCT_AGGREGATE, EMPTY_AGGREGATE, FRAME_AGGREGATE -> {
         AggregateCollector collector = requireAggregateCollector(call);
         yield userFunctions.buildAggregateCall(
-            function, call, argumentsOfAggregate(call, collector), collector);
+            function, call, analyzeAggregateArguments(call, collector), collector);
       }
       case TABLE -> throw TableFunctions.nestedCallError(call);
     };
@@ -502,7 +502,7 @@ public final class ExpressionAnalyzer {
       throw SemanticErrors.at(
           ErrorCode.ARGUMENT_COUNT, call.location(), "Argument expected 'count'");
     }
-    List<RexNode> arguments = argumentsOfAggregate(call, collector);
+    List<RexNode> arguments = analyzeAggregateArguments(call, collector);
     var function = calls.resolve(definition, arguments, call.location());
     return collector.add(
         new AggregateCollector.Call(
@@ -524,7 +524,7 @@ public final class ExpressionAnalyzer {
    * Analyses the arguments of an aggregate function over the row before grouping. Aggregate
    * functions are not allowed there.
    */
-  private List<RexNode> argumentsOfAggregate(
+  private List<RexNode> analyzeAggregateArguments(
       SqlExpression.Call call, AggregateCollector collector) {
     WindowAnalyzer enclosingWindows = windows;
     aggregates = null;

@@ -189,7 +189,7 @@ final class SubqueryAnalyzer {
     RexNode some =
         operator.equals("=")
             ? RexSubQuery.in(compared.rel(), left)
-            : RexSubQuery.some(compared.rel(), left, someOperator(operator));
+            : RexSubQuery.some(compared.rel(), left, quantifiedSomeOperator(operator));
     return quantified.all() ? calls.not(some) : some;
   }
 
@@ -204,7 +204,7 @@ final class SubqueryAnalyzer {
     };
   }
 
-  private static SqlQuantifyOperator someOperator(String operator) {
+  private static SqlQuantifyOperator quantifiedSomeOperator(String operator) {
     return switch (operator) {
       case "<>" -> SqlStdOperatorTable.SOME_NE;
       case "<" -> SqlStdOperatorTable.SOME_LT;

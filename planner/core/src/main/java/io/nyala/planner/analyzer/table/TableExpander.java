@@ -71,7 +71,7 @@ public final class TableExpander {
             : new SecureScanBuilder(environment).build(table, use, key);
     String alias = reference.alias().map(Identifier::name).orElse(table.name().table());
     environment.showPolicy(
-        reference.name().location(), () -> policyQueryText(reference, table, key));
+        reference.name().location(), () -> filteredAndMaskedQuerySql(reference, table, key));
     Optional<String> database =
         reference.alias().isPresent()
             ? Optional.empty()
@@ -110,7 +110,7 @@ public final class TableExpander {
   /**
    * Returns the SQL of a subquery that applies the table's row filter and masks, for display in place of the table reference. Returns empty if the policy neither filters the table nor masks a column that the statement reads.
    */
-  private Optional<String> policyQueryText(
+  private Optional<String> filteredAndMaskedQuerySql(
       Relation.TableReference reference, TableSnapshot table, String key) {
     Set<String> referenced =
         environment.accesses().firstPassUse(key).map(TableUse::referenced).orElse(Set.of());

@@ -167,7 +167,7 @@ public final class ViewErrors {
     AccessControl policies = context.accessControl();
     AccessContext access = context.access();
     return policies.isAllowed(access, selectOnTable(name))
-        && namedColumns(name, names).stream()
+        && columnsNamedInDefinition(name, names).stream()
             .allMatch(
                 column ->
                     policies.isAllowed(access, new AccessRequest(AccessAction.SELECT, column)))
@@ -205,7 +205,7 @@ public final class ViewErrors {
               .allMatch(
                   table ->
                       policies.isAllowed(access, selectOnTable(table))
-                          && namedColumns(table, names.get()).stream()
+                          && columnsNamedInDefinition(table, names.get()).stream()
                               .allMatch(column -> policies.isVisible(access, column)));
     } catch (NyalaException e) {
       // A definition that cannot be parsed could refer to any table.
@@ -222,7 +222,7 @@ public final class ViewErrors {
   /**
    * Returns the columns of a table whose names occur in a view's definition.
    */
-  private List<ColumnObject> namedColumns(TableName name, NamesInText names) {
+  private List<ColumnObject> columnsNamedInDefinition(TableName name, NamesInText names) {
     return context.catalog().table(name).stream()
         .flatMap(table -> table.allColumns().stream())
         .filter(column -> names.columns().contains(column.name()))

@@ -19,12 +19,12 @@ public record GrammarLimits(int maxCharacters, int maxTokens, int maxNesting) {
 
   void checkLength(String text) throws GrammarException {
     if (text.length() > maxCharacters) {
-      throw tooLarge("The statement is " + text.length() + " characters long", maxCharacters);
+      throw tooLargeError("The statement is " + text.length() + " characters long", maxCharacters);
     }
   }
 
   GrammarException tooManyTokens() {
-    return tooLarge("The statement has too many tokens", maxTokens);
+    return tooLargeError("The statement has too many tokens", maxTokens);
   }
 
   /** Checks the nesting depth in a loop over the tokens, before the recursive parser reads them. */
@@ -49,7 +49,7 @@ public record GrammarLimits(int maxCharacters, int maxTokens, int maxNesting) {
       }
       previous = type;
       if (depth + types + prefixes > maxNesting) {
-        throw tooLarge(
+        throw tooLargeError(
             "The expression at line "
                 + token.getLine()
                 + ":"
@@ -75,7 +75,7 @@ public record GrammarLimits(int maxCharacters, int maxTokens, int maxNesting) {
     };
   }
 
-  private static GrammarException tooLarge(String what, int limit) {
+  private static GrammarException tooLargeError(String what, int limit) {
     return new GrammarException(
         GrammarException.Reason.TOO_LARGE,
         what + "; the limit is " + limit + ". Split it, or load long lists of values into a table");

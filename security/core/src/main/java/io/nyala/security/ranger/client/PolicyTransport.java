@@ -37,11 +37,11 @@ public final class PolicyTransport {
       SiteConfiguration configuration, String host, String endpointDescription) {
     String cleartextScope = configuration.get(SecurityKeys.POLICY_ADMIN_CLEARTEXT);
     if (!cleartextScope.equals("loopback") && !cleartextScope.equals("any")) {
-      throw invalid(
+      throw invalidConfigurationError(
           "nyala.policy.admin.cleartext is '" + cleartextScope + "'. Set it to loopback or any.");
     }
     if (cleartextScope.equals("loopback") && !Loopback.isLoopbackHost(host)) {
-      throw invalid(
+      throw invalidConfigurationError(
           endpointDescription
               + " has no TLS on "
               + host
@@ -76,12 +76,12 @@ public final class PolicyTransport {
       context.init(null, trust.getTrustManagers(), null);
       return Optional.of(context);
     } catch (IOException | GeneralSecurityException e) {
-      throw invalid(
+      throw invalidConfigurationError(
           "nyala.policy.admin.tls.truststore: " + file + " cannot be read: " + e.getMessage());
     }
   }
 
-  private static NyalaException invalid(String message) {
+  private static NyalaException invalidConfigurationError(String message) {
     return new NyalaException(ErrorCode.INVALID_CONFIGURATION, message);
   }
 }

@@ -108,7 +108,7 @@ public final class RestPolicySource implements PolicySource {
       lastRoles = PolicyJson.mapper().readValue(roles, RangerRoles.class);
     }
     if (lastRoles == null) {
-      lastRoles = noRoles();
+      lastRoles = emptyRoles();
     }
     // The caller gets copies, because PolicyEngine.build modifies the policies in place.
     return Optional.of(
@@ -147,7 +147,7 @@ public final class RestPolicySource implements PolicySource {
    * user attributes. Returns whether new attributes were downloaded.
    */
   private boolean fetchUsers(ServicePolicies policies) throws IOException, InterruptedException {
-    if (!new PolicySet(policies, noRoles()).usesUserAttributes()) {
+    if (!new PolicySet(policies, emptyRoles()).usesUserAttributes()) {
       lastUsers = null;
       return false;
     }
@@ -164,7 +164,7 @@ public final class RestPolicySource implements PolicySource {
     return users != null;
   }
 
-  private RangerRoles noRoles() {
+  private RangerRoles emptyRoles() {
     RangerRoles none = new RangerRoles();
     none.setServiceName(service);
     none.setRoleVersion(-1L);

@@ -11,10 +11,10 @@ public final class PolicyDigests {
 
   /** Returns the SHA-256 of a row filter's text in lower-case hex; empty without a filter. */
   public static String ofFilter(String filter) {
-    return filter.isEmpty() ? "" : hex(filter);
+    return filter.isEmpty() ? "" : sha256Hex(filter);
   }
 
-  private static String hex(String text) {
+  private static String sha256Hex(String text) {
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));

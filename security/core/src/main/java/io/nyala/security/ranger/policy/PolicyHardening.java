@@ -90,7 +90,7 @@ public final class PolicyHardening {
     }
     boolean hasUnsupportedPolicyCondition = !isEvaluable(policy.getConditions());
     if (hasUnsupportedPolicyCondition) {
-      policy.setConditions(keepEvaluable(policy.getConditions()));
+      policy.setConditions(keepEvaluableConditions(policy.getConditions()));
     }
     Predicate<RangerPolicyItem> isUndecidable =
         item -> hasUnsupportedPolicyCondition || !isEvaluable(item.getConditions());
@@ -225,7 +225,7 @@ public final class PolicyHardening {
         && condition.getValues().stream().noneMatch(String::isBlank);
   }
 
-  private List<RangerPolicyItemCondition> keepEvaluable(
+  private List<RangerPolicyItemCondition> keepEvaluableConditions(
       List<RangerPolicyItemCondition> conditions) {
     List<RangerPolicyItemCondition> remaining = new ArrayList<>(conditions);
     remaining.removeIf(condition -> !isEvaluable(condition));

@@ -171,7 +171,7 @@ final class DelegatedAdministration {
         removeDelegatedAccesses(undelegatedAccesses, policy, grantor);
       }
     }
-    return undelegatedAccesses.isEmpty() && !tagsWithhold(resource, grantor, accesses);
+    return undelegatedAccesses.isEmpty() && !tagPoliciesRestrictUser(resource, grantor, accesses);
   }
 
   /**
@@ -192,7 +192,7 @@ final class DelegatedAdministration {
             .anyMatch(policy -> !matches(policy, resourceNames).isEmpty());
   }
 
-  private boolean tagsWithhold(
+  private boolean tagPoliciesRestrictUser(
       Map<String, String> resource, Grantor grantor, Set<String> accesses) {
     if (tagPolicies.isEmpty()) {
       return false;

@@ -110,7 +110,7 @@ final class PolicyValidation {
     }
     boolean requiresAllLevels = type != RangerPolicy.POLICY_TYPE_ACCESS;
     Set<String> keys = new HashSet<>(resources.keySet());
-    if (!helper.isValidHierarchy(type, keys, requiresAllLevels) || !startsAtTheTop(type, keys)) {
+    if (!helper.isValidHierarchy(type, keys, requiresAllLevels) || !startsAtHierarchyRoot(type, keys)) {
       errors.add(
           "resources: the levels " + keys + " cannot be combined in a policy of type " + type);
       return;
@@ -123,7 +123,7 @@ final class PolicyValidation {
    * database, table, column. The behaviour of the policy engine is unpredictable for a column
    * without its table: it would match nothing or everything.
    */
-  private boolean startsAtTheTop(int type, Set<String> keys) {
+  private boolean startsAtHierarchyRoot(int type, Set<String> keys) {
     return helper.getResourceHierarchies(type).stream()
         .map(hierarchy -> hierarchy.stream().limit(keys.size()).map(RangerResourceDef::getName))
         .anyMatch(prefix -> prefix.collect(Collectors.toSet()).equals(keys));
