@@ -32,7 +32,9 @@ import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
- * Parses, analyses and plans statements. Immutable and thread-safe. Each call runs on a separate thread with a large stack, while the caller waits. The call ends early if the caller is interrupted.
+ * Parses, analyses and plans statements. Immutable and thread-safe. Each call runs on a separate
+ * thread with a large stack, while the caller waits. The call ends early if the caller is
+ * interrupted.
  *
  * <p>Callers first call {@link #parse}. For queries, INSERT, CREATE TABLE AS and EXPLAIN of these
  * statements they then call {@link #analyze}, for CREATE VIEW {@link #analyzeView}. The server
@@ -70,7 +72,9 @@ public final class Planner {
   /**
    * Resolves names, types and functions, checks access, and returns the relational tree.
    *
-   * @param statement a query, an INSERT, a CREATE TABLE AS, or an EXPLAIN of one of them. EXPLAIN needs the same privileges as the explained statement. For an INSERT into a directory, the path must be normalized.
+   * @param statement a query, an INSERT, a CREATE TABLE AS, or an EXPLAIN of one of them. EXPLAIN
+   *     needs the same privileges as the explained statement. For an INSERT into a directory, the
+   *     path must be normalized.
    */
   public Analysis analyze(Statement statement, PlannerContext context) {
     return DeepStackExecutor.call(

@@ -40,7 +40,8 @@ public final class KeyFile {
       Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
       permissions.retainAll(NON_OWNER_PERMISSIONS);
       if (!permissions.isEmpty()) {
-        throw invalidKeyFileError(key, file, "can be read or written by other users; run chmod 600 on it");
+        throw invalidKeyFileError(
+            key, file, "can be read or written by other users; run chmod 600 on it");
       }
       byte[] bytes = HexFormat.of().parseHex(Files.readString(file).strip());
       if (bytes.length != BYTES) {
@@ -54,7 +55,8 @@ public final class KeyFile {
     }
   }
 
-  private static NyalaException invalidKeyFileError(ConfigKey<String> key, Path file, String problem) {
+  private static NyalaException invalidKeyFileError(
+      ConfigKey<String> key, Path file, String problem) {
     return new NyalaException(
         ErrorCode.INVALID_CONFIGURATION, key.name() + ": " + file + " " + problem + ".");
   }

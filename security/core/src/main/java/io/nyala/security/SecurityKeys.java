@@ -161,30 +161,20 @@ public final class SecurityKeys {
           "Whether audit records also go to the logger nyala.audit, from where log4j2.xml can send"
               + " them elsewhere.");
 
-  /**
-   * The working directory setting. Coordinators and the policy admin read it.
-   */
+  /** The working directory setting. Coordinators and the policy admin read it. */
   public static final List<ConfigKey<?>> DIRECTORY = List.of(WORK_DIR);
 
-  /**
-   * Settings for the service's credentials. Coordinators and executors read them.
-   */
+  /** Settings for the service's credentials. Coordinators and executors read them. */
   public static final List<ConfigKey<?>> SERVICE =
       List.of(KERBEROS_PRINCIPAL, KERBEROS_KEYTAB, DECISION_KEY_FILE);
 
-  /**
-   * Settings for Kerberos over HTTP. Coordinators and the policy admin read them.
-   */
+  /** Settings for Kerberos over HTTP. Coordinators and the policy admin read them. */
   public static final List<ConfigKey<?>> HTTP = List.of(HTTP_PRINCIPAL, HTTP_KEYTAB, AUTH_TO_LOCAL);
 
-  /**
-   * Settings for the group lookup. Coordinators and the policy admin read them.
-   */
+  /** Settings for the group lookup. Coordinators and the policy admin read them. */
   public static final List<ConfigKey<?>> GROUPS = List.of(GROUP_PROVIDER, GROUP_STATIC_MAPPING);
 
-  /**
-   * Settings for policy enforcement. Only coordinators read them.
-   */
+  /** Settings for policy enforcement. Only coordinators read them. */
   public static final List<ConfigKey<?>> ENFORCEMENT =
       List.of(
           POLICY_ADMIN_URL,
@@ -193,14 +183,10 @@ public final class SecurityKeys {
           POLICY_MAX_STALENESS_MILLIS,
           POLICY_LOOKUP_TABLES);
 
-  /**
-   * Settings for the policy download. Coordinators and the policy admin read them.
-   */
+  /** Settings for the policy download. Coordinators and the policy admin read them. */
   public static final List<ConfigKey<?>> POLICY = List.of(POLICY_SERVICE, POLICY_ADMIN_CLEARTEXT);
 
-  /**
-   * Settings for the audit log. All processes read them.
-   */
+  /** Settings for the audit log. All processes read them. */
   public static final List<ConfigKey<?>> AUDIT =
       List.of(AUDIT_QUEUE, AUDIT_FULL, AUDIT_FILE_BYTES, AUDIT_FILES, AUDIT_STATEMENTS, AUDIT_LOG);
 

@@ -173,8 +173,10 @@ final class ConstraintAnalyzer {
   }
 
   /**
-   * Adds a projection that raises an error for each row that violates a constraint. The check is embedded in the expression of the first column, because that expression is evaluated only for the rows that are written. A filter could be evaluated for other rows too, because the optimizer may
-   * move it below other conditions.
+   * Adds a projection that raises an error for each row that violates a constraint. The check is
+   * embedded in the expression of the first column, because that expression is evaluated only for
+   * the rows that are written. A filter could be evaluated for other rows too, because the
+   * optimizer may move it below other conditions.
    *
    * <pre>
    * rows(a, b)  →  Project(IF(enforce_constraint(a IS NOT NULL AND b &gt; 0), a, NULL), b)

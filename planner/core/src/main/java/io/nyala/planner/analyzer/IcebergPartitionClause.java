@@ -24,7 +24,9 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * The PARTITION clause of an INSERT into an Iceberg table. The clause can list only identity partition columns, which are partitioned without a transform. If the clause gives a value for a column, the source query omits that column.
+ * The PARTITION clause of an INSERT into an Iceberg table. The clause can list only identity
+ * partition columns, which are partitioned without a transform. If the clause gives a value for a
+ * column, the source query omits that column.
  *
  * @param values the constants that the clause gives, by the name of their column
  * @param partition the values of all partition fields if the clause gives all of them, else empty
@@ -74,7 +76,8 @@ record IcebergPartitionClause(Map<String, Literal> values, List<Literal> partiti
   }
 
   /**
-   * Returns the table columns that the source query must supply: all except those with a value in the clause.
+   * Returns the table columns that the source query must supply: all except those with a value in
+   * the clause.
    */
   List<Column> sourceColumns(TableSnapshot table) {
     return table.columns().stream().filter(column -> !values.containsKey(column.name())).toList();

@@ -46,8 +46,8 @@ import org.apache.calcite.rex.RexNode;
  */
 final class MaterializedViewAnalyzer {
   /**
-   * The table parameter in which Hive records DISTRIBUTED ON. Like {@link #SORT_COLUMNS} for SORTED ON, it holds a
-   * JSON array of column names.
+   * The table parameter in which Hive records DISTRIBUTED ON. Like {@link #SORT_COLUMNS} for SORTED
+   * ON, it holds a JSON array of column names.
    */
   private static final String DISTRIBUTE_COLUMNS = "materializedview.distribute.columns";
 

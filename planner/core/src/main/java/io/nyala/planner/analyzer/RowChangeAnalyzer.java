@@ -60,9 +60,10 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *         target [RIGHT] JOIN source                 or: Filter(WHERE) over the target
  * </pre>
  *
- * <p>The user needs UPDATE on the table, and none of the table's row filters or masks may apply to the user. As
- * in Hive, a statement that updates rows needs SELECT on all columns, because it writes them again.
- * Other statements need SELECT on the partition columns and on the columns to which they refer.
+ * <p>The user needs UPDATE on the table, and none of the table's row filters or masks may apply to
+ * the user. As in Hive, a statement that updates rows needs SELECT on all columns, because it
+ * writes them again. Other statements need SELECT on the partition columns and on the columns to
+ * which they refer.
  */
 final class RowChangeAnalyzer {
   /**

@@ -50,8 +50,11 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Analyses statements that read tables. Each statement is analysed twice: the first pass finds the tables and columns that it uses, and the second builds the final tree (see {@link AccessTracker}). Privileges are checked between the two passes, so this class never returns a tree
- * for a statement that is not allowed. Immutable and thread-safe; needs a thread with a deep stack.
+ * Analyses statements that read tables. Each statement is analysed twice: the first pass finds the
+ * tables and columns that it uses, and the second builds the final tree (see {@link
+ * AccessTracker}). Privileges are checked between the two passes, so this class never returns a
+ * tree for a statement that is not allowed. Immutable and thread-safe; needs a thread with a deep
+ * stack.
  */
 public final class StatementAnalyzer {
   private final StatementParser parser;
@@ -339,9 +342,7 @@ public final class StatementAnalyzer {
         "Invalid column reference '" + column.name() + "'");
   }
 
-  /**
-   * Returns the query's column names. Repeated names get a numeric suffix, as result labels do.
-   */
+  /** Returns the query's column names. Repeated names get a numeric suffix, as result labels do. */
   private static List<String> distinctNames(AnalyzedQuery query) {
     DistinctNames names = new DistinctNames();
     return query.fields().stream().map(field -> names.makeUnique(field.name())).toList();

@@ -120,7 +120,8 @@ final class ViewCandidates {
       if (access.isEmpty() || firstPass.readsSession()) {
         return Optional.empty();
       }
-      Optional<ViewTrees> rows = analyzeView(view, createAnalysisContext(cluster, firstPass.secondPass()));
+      Optional<ViewTrees> rows =
+          analyzeView(view, createAnalysisContext(cluster, firstPass.secondPass()));
       return rows.map(
           found ->
               new ViewCandidate(
@@ -139,7 +140,8 @@ final class ViewCandidates {
   }
 
   /**
-   * Two relational trees with the same fields: the scan of the materialized view's stored rows, and the view's defining query.
+   * Two relational trees with the same fields: the scan of the materialized view's stored rows, and
+   * the view's defining query.
    */
   private record ViewTrees(RelNode scan, RelNode query, Set<Integer> lossyFields) {}
 

@@ -87,8 +87,9 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user is permitted to learn whether the table exists. This check precedes the catalog lookup, so
-   * that the error for a forbidden name does not depend on whether the table exists.
+   * Checks that the user is permitted to learn whether the table exists. This check precedes the
+   * catalog lookup, so that the error for a forbidden name does not depend on whether the table
+   * exists.
    */
   public void requireVisible(TableName name, ReadRights rights) {
     if (rights != ReadRights.USER) {
@@ -103,8 +104,9 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user is permitted to learn whether the column exists. This check runs when a column is not
-   * found, so that the answer does not distinguish a forbidden column from a missing one.
+   * Checks that the user is permitted to learn whether the column exists. This check runs when a
+   * column is not found, so that the answer does not distinguish a forbidden column from a missing
+   * one.
    */
   public void requireVisibleColumn(TableUse use, String column) {
     if (use.rights() != ReadRights.USER) {
@@ -210,7 +212,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that none of the table's row filters and masks applies to the user. Use it for actions that reveal something about all rows but have no privilege of their own.
+   * Checks that none of the table's row filters and masks applies to the user. Use it for actions
+   * that reveal something about all rows but have no privilege of their own.
    *
    * @param action describes the action in the error message, such as {@code read the names of files
    *     of [db.t]}
@@ -264,8 +267,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the creator of a view has no row filter or mask on the tables that the view reads. The creator's filters and masks would not apply to other users who read through the
-   * view.
+   * Checks that the creator of a view has no row filter or mask on the tables that the view reads.
+   * The creator's filters and masks would not apply to other users who read through the view.
    *
    * @throws NyalaException ACCESS_DENIED for the first table with a row filter or a mask on a
    *     column that the view reads
@@ -320,7 +323,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Records that the plan must not be reused for a later run. This is needed if a row filter or mask uses the current time, or if the statement reads an earlier version of a table.
+   * Records that the plan must not be reused for a later run. This is needed if a row filter or
+   * mask uses the current time, or if the statement reads an earlier version of a table.
    */
   public void noteTime() {
     readsTime = true;
@@ -335,16 +339,18 @@ public final class AccessTracker {
   }
 
   /**
-   * Returns whether the analysed SQL can have a different meaning for another user or in another session.
+   * Returns whether the analysed SQL can have a different meaning for another user or in another
+   * session.
    */
   public boolean readsSession() {
     return readsSession;
   }
 
   /**
-   * Checks whether the user may read all registered tables without restrictions, and returns the granted access. The result is empty if the user lacks a
-   * privilege or if a row filter or a mask of any of the tables applies to the user. This check is
-   * not audited, because it only tests whether a materialized view is usable.
+   * Checks whether the user may read all registered tables without restrictions, and returns the
+   * granted access. The result is empty if the user lacks a privilege or if a row filter or a mask
+   * of any of the tables applies to the user. This check is not audited, because it only tests
+   * whether a materialized view is usable.
    */
   public Optional<GrantedAccess> unrestrictedAccess() {
     Set<AccessRequest> requests = new LinkedHashSet<>();

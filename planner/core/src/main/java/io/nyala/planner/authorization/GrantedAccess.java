@@ -18,7 +18,9 @@ import java.util.Set;
 
 /**
  * The privileges that a statement was granted and the row filters and masks that applied. They are
- * checked again while the result waits for the client. A repeated check evaluates the policies only if the policy version or the user's groups have changed, or if a fixed interval has passed. The interval is needed because policies can have validity periods. Thread-safe.
+ * checked again while the result waits for the client. A repeated check evaluates the policies only
+ * if the policy version or the user's groups have changed, or if a fixed interval has passed. The
+ * interval is needed because policies can have validity periods. Thread-safe.
  */
 public final class GrantedAccess {
   private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
@@ -34,14 +36,16 @@ public final class GrantedAccess {
   private volatile CheckResult lastCheck;
 
   /**
-   * The row filter and masks that applied to a table or view, with the columns for which they were looked up.
+   * The row filter and masks that applied to a table or view, with the columns for which they were
+   * looked up.
    */
   record AppliedPolicy(TableName table, List<String> columns, TablePolicy policy) {}
 
   private record CheckResult(long policyVersion, Instant decidedAt, Set<String> groups) {}
 
   /**
-   * @param policyVersion the policy version that was read before the first decision was made; a policy change during the analysis thus causes a new check
+   * @param policyVersion the policy version that was read before the first decision was made; a
+   *     policy change during the analysis thus causes a new check
    * @param repeatable whether a plan under these policies is also valid for later runs
    */
   GrantedAccess(
@@ -87,8 +91,9 @@ public final class GrantedAccess {
   }
 
   /**
-   * Returns whether the user has a row filter or a mask on a table, or lacks SELECT on some of its columns. All columns are considered, not only those that the statement reads. This check
-   * is not audited.
+   * Returns whether the user has a row filter or a mask on a table, or lacks SELECT on some of its
+   * columns. All columns are considered, not only those that the statement reads. This check is not
+   * audited.
    */
   public boolean restricts(TableName table) {
     return policies.stream()
@@ -113,8 +118,8 @@ public final class GrantedAccess {
   }
 
   /**
-   * Adds the privileges on the materialized views that the optimizer chose to read instead of tables.
-   * The privileges are checked once more, so that the audit log contains them.
+   * Adds the privileges on the materialized views that the optimizer chose to read instead of
+   * tables. The privileges are checked once more, so that the audit log contains them.
    *
    * @throws NyalaException ACCESS_DENIED if a privilege was revoked in the meantime
    */
@@ -177,9 +182,9 @@ public final class GrantedAccess {
   }
 
   /**
-   * Returns a copy that can be cached with the plan for later runs, see {@link #forNewRun}. The copy does not refer
-   * to the statement's access control, which may hold everything that the statement has read from
-   * the catalog.
+   * Returns a copy that can be cached with the plan for later runs, see {@link #forNewRun}. The
+   * copy does not refer to the statement's access control, which may hold everything that the
+   * statement has read from the catalog.
    *
    * @param sharedAccessControl an access control that holds no state of any statement
    */

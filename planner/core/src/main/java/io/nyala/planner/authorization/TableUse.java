@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One reference to a table or view in a statement, with the columns that the statement uses. The analyzer fills in the columns during one analysis pass.
+ * One reference to a table or view in a statement, with the columns that the statement uses. The
+ * analyzer fills in the columns during one analysis pass.
  */
 public final class TableUse {
   private final TableName table;

@@ -1,6 +1,7 @@
 /**
- * Determines which tables and columns a statement uses, checks the privileges on them, and keeps each table's row filter and masks fixed for the whole statement. Names are resolved in {@code analyzer}; policies are decided by
- * {@link io.nyala.spi.security.AccessControl}. Read {@link
+ * Determines which tables and columns a statement uses, checks the privileges on them, and keeps
+ * each table's row filter and masks fixed for the whole statement. Names are resolved in {@code
+ * analyzer}; policies are decided by {@link io.nyala.spi.security.AccessControl}. Read {@link
  * io.nyala.planner.authorization.AccessTracker} first.
  */
 @NullMarked

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Decides whether queries may read a materialized view although its tables have changed since it
- * was built. The "rewriting window" is the maximum age of such outdated rows. Zero means that an outdated view is never read. A negative value allows any age.
+ * was built. The "rewriting window" is the maximum age of such outdated rows. Zero means that an
+ * outdated view is never read. A negative value allows any age.
  */
 public final class RewritingWindow {
   /** The table property that overrides the session's setting. */
@@ -20,9 +21,7 @@ public final class RewritingWindow {
 
   private RewritingWindow() {}
 
-  /**
-   * Returns the rewriting window in the view's table properties; empty if it has none.
-   */
+  /** Returns the rewriting window in the view's table properties; empty if it has none. */
   public static Optional<Duration> of(TableSnapshot view) {
     return Optional.ofNullable(view.parameters().get(WINDOW_PROPERTY))
         .flatMap(RewritingWindow::parse);

@@ -23,15 +23,17 @@ public interface UserFunctionCatalog {
   Optional<UserFunction> library(String name);
 
   /**
-   * Returns a permanent function. The whole statement uses the same version of the function's jars. The caller must check access first.
+   * Returns a permanent function. The whole statement uses the same version of the function's jars.
+   * The caller must check access first.
    *
    * @throws io.nyala.spi.error.NyalaException USER_FUNCTION_FAILED if a jar cannot be read
    */
   Optional<UserFunction> permanent(String database, String name);
 
   /**
-   * Returns whether the function's Java class implements a scalar, an aggregate or a table function. The first call for a function in a
-   * statement sends a request to the UDF worker process.
+   * Returns whether the function's Java class implements a scalar, an aggregate or a table
+   * function. The first call for a function in a statement sends a request to the UDF worker
+   * process.
    */
   UserFunctionKind kind(UserFunction function);
 
@@ -41,7 +43,8 @@ public interface UserFunctionCatalog {
    *
    * @param kind for an aggregate function, specifies whether it is called with DISTINCT; irrelevant
    *     for other functions
-   * @param arguments a literal for each constant argument, and a column reference of the right type for each other argument
+   * @param arguments a literal for each constant argument, and a column reference of the right type
+   *     for each other argument
    */
   Signature describe(UserFunction function, UserFunctionKind kind, List<Expression> arguments);
 }

@@ -11,7 +11,8 @@ import java.util.StringJoiner;
 /**
  * The run-time metrics of one plan node, summed over all its tasks.
  *
- * @param figures the measured values; a missing row count is unknown, and any other missing metric is 0
+ * @param figures the measured values; a missing row count is unknown, and any other missing metric
+ *     is 0
  */
 public record NodeActuals(Map<Figure, Long> figures) {
   private enum Unit {
@@ -20,9 +21,7 @@ public record NodeActuals(Map<Figure, Long> figures) {
     BYTES
   }
 
-  /**
-   * The run-time metrics, in the order in which they are printed.
-   */
+  /** The run-time metrics, in the order in which they are printed. */
   public enum Figure {
     ROWS("rows", "rows", Unit.COUNT),
     BATCHES("batches", "batches", Unit.COUNT),
@@ -30,9 +29,7 @@ public record NodeActuals(Map<Figure, Long> figures) {
     CPU("cpu", "cpuNanos", Unit.NANOS),
     /** Elapsed time on worker threads. */
     WALL("wall", "wallNanos", Unit.NANOS),
-    /**
-     * Time that the node's pipelines spent waiting because this node was blocked.
-     */
+    /** Time that the node's pipelines spent waiting because this node was blocked. */
     BLOCKED("waited for", "blockedNanos", Unit.NANOS),
     /** Peak of the reserved memory. */
     MEMORY("memory", "memoryBytes", Unit.BYTES),
@@ -42,7 +39,8 @@ public record NodeActuals(Map<Figure, Long> figures) {
     /** Splits that an executor took over from a slower executor (work stealing). */
     SPLITS_TAKEN_OVER("splits taken over", "splitsTakenOver", Unit.COUNT),
     /**
-     * Rows with frequent join keys (data skew) that were spread over several executors instead of being routed by the hash of their key.
+     * Rows with frequent join keys (data skew) that were spread over several executors instead of
+     * being routed by the hash of their key.
      */
     SPREAD_ROWS("rows of frequent keys", "spreadRows", Unit.COUNT),
     /** Rows that the first phase of an aggregation passed on without grouping them. */

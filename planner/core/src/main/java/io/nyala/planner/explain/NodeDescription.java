@@ -34,8 +34,8 @@ final class NodeDescription {
   }
 
   /**
-   * Returns the number that EXPLAIN prints for a fragment; null for a fragment that is not shown. The
-   * numbers have no gaps.
+   * Returns the number that EXPLAIN prints for a fragment; null for a fragment that is not shown.
+   * The numbers have no gaps.
    */
   @Nullable Integer displayNumber(PlanFragment fragment) {
     return displayNumbers.get(fragment.id());
@@ -55,8 +55,8 @@ final class NodeDescription {
   }
 
   /**
-   * Describes a scan with a row filter or masks. EXPLAIN prints this line instead of the operators that
-   * implement the scan and the policy.
+   * Describes a scan with a row filter or masks. EXPLAIN prints this line instead of the operators
+   * that implement the scan and the policy.
    */
   static String describeProtectedScan(ProtectedScanDescription scan) {
     return "SecureScan "

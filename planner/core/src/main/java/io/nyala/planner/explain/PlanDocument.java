@@ -34,8 +34,8 @@ public final class PlanDocument {
   }
 
   /**
-   * Prints a plan with the run-time metrics. Operators then have a member {@code "actual":
-   * {"rows": …, "cpuNanos": …}}.
+   * Prints a plan with the run-time metrics. Operators then have a member {@code "actual": {"rows":
+   * …, "cpuNanos": …}}.
    *
    * @param actuals metrics by node id; nodes without metrics are printed without them
    */

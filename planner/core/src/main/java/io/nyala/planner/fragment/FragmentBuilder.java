@@ -14,8 +14,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Numbers plan nodes and splits the plan into fragments. A fragment is a part of the plan that runs without exchanging rows. It is "unfinished" while nodes are added on top of its {@link PhysicalRel}. Adding an exchange finishes it. Producers are finished
- * before their consumers.
+ * Numbers plan nodes and splits the plan into fragments. A fragment is a part of the plan that runs
+ * without exchanging rows. It is "unfinished" while nodes are added on top of its {@link
+ * PhysicalRel}. Adding an exchange finishes it. Producers are finished before their consumers.
  */
 public final class FragmentBuilder {
   private final List<PlanFragment> fragments = new ArrayList<>();
@@ -52,8 +53,9 @@ public final class FragmentBuilder {
   }
 
   /**
-   * Marks the beginning of a protected scan: a table scan together with its row filter and masks. All fragments that are finished before {@link
-   * #endProtectedScan} belong to the scan's policy and are hidden from EXPLAIN.
+   * Marks the beginning of a protected scan: a table scan together with its row filter and masks.
+   * All fragments that are finished before {@link #endProtectedScan} belong to the scan's policy
+   * and are hidden from EXPLAIN.
    */
   public void beginProtectedScan() {
     protectedScanDepth++;
@@ -107,7 +109,8 @@ public final class FragmentBuilder {
   }
 
   /**
-   * Sends each row to the task that scans the bucket with the same number in another table. Used for bucketed joins.
+   * Sends each row to the task that scans the bucket with the same number in another table. Used
+   * for bucketed joins.
    */
   public PhysicalRel sendToBucketScans(PhysicalRel input, List<Integer> columns, int buckets) {
     return partitionByBucket(

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The top node of a plan fragment that is still being built. Its columns are the fields of the relational node
- * that it computes, in the same order.
+ * The top node of a plan fragment that is still being built. Its columns are the fields of the
+ * relational node that it computes, in the same order.
  *
- * @param types the types of the node's columns. They are cached here because {@link PlanNode#outputTypes} builds a new list at each call.
+ * @param types the types of the node's columns. They are cached here because {@link
+ *     PlanNode#outputTypes} builds a new list at each call.
  */
 public record PhysicalRel(
     PlanNode node, Placement placement, RelEstimate estimate, List<DataType> types) {
@@ -28,7 +29,9 @@ public record PhysicalRel(
   }
 
   /**
-   * Tries to bring rows with equal values in {@code columns} into the same task without an exchange. This succeeds if the rows are already distributed that way, or if the scans below can be read by bucket. Returns empty otherwise.
+   * Tries to bring rows with equal values in {@code columns} into the same task without an
+   * exchange. This succeeds if the rows are already distributed that way, or if the scans below can
+   * be read by bucket. Returns empty otherwise.
    */
   public Optional<PhysicalRel> colocatedWithoutExchange(List<Integer> columns) {
     if (placement.colocates(columns)) {

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Describes how the rows of a plan fragment are distributed over its tasks. Rows can be
- * partitioned by an ordered list of keys. After an equi-join several columns hold the value of one
- * key, so each key is represented as a list of columns.
+ * Describes how the rows of a plan fragment are distributed over its tasks. Rows can be partitioned
+ * by an ordered list of keys. After an equi-join several columns hold the value of one key, so each
+ * key is represented as a list of columns.
  */
 public sealed interface Placement {
   Single SINGLE = new Single();
@@ -29,7 +29,8 @@ public sealed interface Placement {
   Placement remapColumns(IntUnaryOperator position);
 
   /**
-   * Returns this placement with additional columns in its keys. Each added column is known to equal a key column.
+   * Returns this placement with additional columns in its keys. Each added column is known to equal
+   * a key column.
    *
    * @param pairs the equal columns; {@code other} does not belong to a key yet
    */
@@ -46,9 +47,7 @@ public sealed interface Placement {
     return placement.remapColumns(column -> -1);
   }
 
-  /**
-   * Converts a list of columns to a list of keys, where each key has a single column.
-   */
+  /** Converts a list of columns to a list of keys, where each key has a single column. */
   static List<List<Integer>> keys(List<Integer> columns) {
     return columns.stream().map(List::of).toList();
   }
@@ -77,8 +76,8 @@ public sealed interface Placement {
   }
 
   /**
-   * Each row stays in the task that read it from the table. If the table is bucketed, the planner can change
-   * this placement to {@link Bucketed}.
+   * Each row stays in the task that read it from the table. If the table is bucketed, the planner
+   * can change this placement to {@link Bucketed}.
    *
    * @param keys the keys of the buckets; empty unless the table's files are known to follow the
    *     bucket layout
@@ -109,9 +108,7 @@ public sealed interface Placement {
       return false;
     }
 
-    /**
-     * Returns the placement that results if the scans read each bucket in a single task.
-     */
+    /** Returns the placement that results if the scans read each bucket in a single task. */
     public Bucketed bucketed() {
       return new Bucketed(keys, buckets);
     }
@@ -213,7 +210,8 @@ public sealed interface Placement {
   }
 
   /**
-   * Returns the keys with the new positions of their columns. If any key has lost all its columns, returns an empty list, because the partitioning is then unknown.
+   * Returns the keys with the new positions of their columns. If any key has lost all its columns,
+   * returns an empty list, because the partitioning is then unknown.
    */
   private static List<List<Integer>> remapColumns(
       List<List<Integer>> keys, IntUnaryOperator position) {

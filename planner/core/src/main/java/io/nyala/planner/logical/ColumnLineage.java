@@ -21,8 +21,10 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexVisitorImpl;
 
 /**
- * Determines the origins of each output column of a relational tree: the table columns from which its values are derived. Conditions, sort
- * keys and join keys are not origins. If the origin of a column cannot be determined, all input columns of its node are assumed to be origins. The result can thus have too many origins, but never too few.
+ * Determines the origins of each output column of a relational tree: the table columns from which
+ * its values are derived. Conditions, sort keys and join keys are not origins. If the origin of a
+ * column cannot be determined, all input columns of its node are assumed to be origins. The result
+ * can thus have too many origins, but never too few.
  */
 public final class ColumnLineage {
   private ColumnLineage() {}
@@ -61,7 +63,8 @@ public final class ColumnLineage {
   /**
    * Returns the origins of a protected scan's columns.
    *
-   * @param stored the origins of the columns of the scan's inner tree; for a view, these are columns of its tables
+   * @param stored the origins of the columns of the scan's inner tree; for a view, these are
+   *     columns of its tables
    */
   private static List<Set<Origin>> scanOrigins(SecureScan scan, List<Set<Origin>> stored) {
     List<Set<Origin>> columns = new ArrayList<>();
@@ -144,7 +147,8 @@ public final class ColumnLineage {
           }
 
           /**
-           * Adds the origins of a subquery's result. For a correlated subquery, they include all input columns of the enclosing query.
+           * Adds the origins of a subquery's result. For a correlated subquery, they include all
+           * input columns of the enclosing query.
            */
           @Override
           public Void visitSubQuery(RexSubQuery query) {

@@ -9,8 +9,9 @@ import org.apache.calcite.sql.type.ReturnTypes;
 /** Operators of Nyala that are neither in the function registry nor in Calcite. */
 public final class HiveOperators {
   /**
-   * {@code IN(value, literal, literal, …)} with SQL's three-valued logic. All operands have the same type, and every operand after the first is a literal. It is a flat call, because Calcite takes seconds for an OR
-   * or a search argument (Sarg) of 100,000 comparisons.
+   * {@code IN(value, literal, literal, …)} with SQL's three-valued logic. All operands have the
+   * same type, and every operand after the first is a literal. It is a flat call, because Calcite
+   * takes seconds for an OR or a search argument (Sarg) of 100,000 comparisons.
    */
   public static final SqlFunction IN =
       new SqlFunction(

@@ -100,9 +100,7 @@ public final class HiveRexBuilder extends RexBuilder {
     };
   }
 
-  /**
-   * Converts the value to milliseconds. Nanoseconds are kept as decimal places.
-   */
+  /** Converts the value to milliseconds. Nanoseconds are kept as decimal places. */
   private static BigDecimal toMilliseconds(TimestampValue value) {
     return BigDecimal.valueOf(value.seconds())
         .multiply(BigDecimal.valueOf(1_000))

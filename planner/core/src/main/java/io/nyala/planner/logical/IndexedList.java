@@ -6,9 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A list with a hash index, so that the position of a value is found in constant time.
- */
+/** A list with a hash index, so that the position of a value is found in constant time. */
 public final class IndexedList<T> {
   private final List<T> values = new ArrayList<>();
   private final Map<T, Integer> positions = new HashMap<>();

@@ -11,16 +11,18 @@ import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.util.Optionality;
 
 /**
- * An aggregate function of the function registry, resolved to one overload. COUNT, SUM, MIN and MAX are not
- * represented by this class but by Calcite's own operators, because Calcite's rules and its
- * decorrelation recognize only those operators. {@link HiveTypeSystem} gives those operators the same result types as the registry.
+ * An aggregate function of the function registry, resolved to one overload. COUNT, SUM, MIN and MAX
+ * are not represented by this class but by Calcite's own operators, because Calcite's rules and its
+ * decorrelation recognize only those operators. {@link HiveTypeSystem} gives those operators the
+ * same result types as the registry.
  */
 public final class NyalaAggregate extends SqlAggFunction {
   private final ResolvedFunction function;
   private final String origin;
 
   /**
-   * @param origin the view or policy whose text contains the call, used to redact errors of the call
+   * @param origin the view or policy whose text contains the call, used to redact errors of the
+   *     call
    */
   private NyalaAggregate(ResolvedFunction function, String origin) {
     super(
@@ -42,7 +44,8 @@ public final class NyalaAggregate extends SqlAggFunction {
    * Returns the operator for an aggregate function: Calcite's own one for the functions that
    * Calcite's rules recognize, else a new {@code NyalaAggregate}.
    *
-   * @param origin the view or policy whose text contains the call, used to redact errors of the call
+   * @param origin the view or policy whose text contains the call, used to redact errors of the
+   *     call
    */
   public static SqlAggFunction operator(ResolvedFunction function, String origin) {
     return switch (function.name()) {

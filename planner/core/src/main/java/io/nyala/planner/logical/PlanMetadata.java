@@ -15,8 +15,10 @@ import org.apache.calcite.rel.metadata.RelMetadataQuery;
 import org.apache.calcite.rel.metadata.UnboundMetadata;
 
 /**
- * Provides Calcite's default metadata to Calcite's rules, but disables the inference of predicates that hold for a node's rows. To derive predicates, Calcite would reason about comparisons by its own semantics. It
- * also fails on comparisons with NULL, which conditions can contain until constants are folded.
+ * Provides Calcite's default metadata to Calcite's rules, but disables the inference of predicates
+ * that hold for a node's rows. To derive predicates, Calcite would reason about comparisons by its
+ * own semantics. It also fails on comparisons with NULL, which conditions can contain until
+ * constants are folded.
  */
 final class PlanMetadata implements RelMetadataProvider {
   static final RelMetadataProvider INSTANCE = new PlanMetadata();

@@ -109,8 +109,10 @@ public final class SecureScan extends AbstractRelNode {
   }
 
   /**
-   * Returns the user's conjuncts that were pushed into the scan. They read only unmasked output fields and are leakproof: they cannot reveal a hidden row through an error or a side effect. The storage layer uses them to skip partitions, buckets, stripes and rows. They are
-   * evaluated again above this node, so they never change the result.
+   * Returns the user's conjuncts that were pushed into the scan. They read only unmasked output
+   * fields and are leakproof: they cannot reveal a hidden row through an error or a side effect.
+   * The storage layer uses them to skip partitions, buckets, stripes and rows. They are evaluated
+   * again above this node, so they never change the result.
    */
   public List<RexNode> pushed() {
     return pushed;

@@ -5,8 +5,9 @@ import org.apache.calcite.sql.SqlOperatorBinding;
 import org.apache.calcite.sql.fun.SqlSingleValueAggFunction;
 
 /**
- * The aggregate function that checks the row count of a scalar subquery. It returns the value of the only row, or NULL if there is no row. It fails if there are several rows. It extends Calcite's SINGLE_VALUE, so that Calcite's decorrelation
- * recognizes it.
+ * The aggregate function that checks the row count of a scalar subquery. It returns the value of
+ * the only row, or NULL if there is no row. It fails if there are several rows. It extends
+ * Calcite's SINGLE_VALUE, so that Calcite's decorrelation recognizes it.
  */
 public final class SingleValue extends SqlSingleValueAggFunction {
   private final String origin;

@@ -59,7 +59,8 @@ public final class Unnest extends SingleRel {
   }
 
   /**
-   * Returns a copy of this node with another input, in which the collection is at position {@code newField}.
+   * Returns a copy of this node with another input, in which the collection is at position {@code
+   * newField}.
    */
   public Unnest withInput(RelNode newInput, int newField) {
     return create(newInput, newField, keepsEmpty, numbered);

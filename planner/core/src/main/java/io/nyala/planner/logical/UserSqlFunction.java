@@ -20,7 +20,8 @@ import org.apache.calcite.util.Util;
  * constant-folded and never pushed below a row filter, and only {@link UserFunctionCalls} computes
  * it.
  *
- * <p>A user-defined aggregate {@code f(x)} is represented as {@code MAX(f(x))}. The inner call returns the group's result for one row of the group and NULL for the other rows; see {@link
+ * <p>A user-defined aggregate {@code f(x)} is represented as {@code MAX(f(x))}. The inner call
+ * returns the group's result for one row of the group and NULL for the other rows; see {@link
  * io.nyala.planner.rule.function.UserAggregateExtraction}.
  */
 public final class UserSqlFunction extends SqlFunction {
@@ -31,7 +32,8 @@ public final class UserSqlFunction extends SqlFunction {
   private final String origin;
 
   /**
-   * @param origin the view or policy whose text contains the call, used to redact errors of the call
+   * @param origin the view or policy whose text contains the call, used to redact errors of the
+   *     call
    */
   public UserSqlFunction(
       UserFunction function,

@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * condition holds for all rows of a group or for none, and a join multiplies a group as it would
  * multiply each of its rows. These expressions must also give the same result for keys that are
  * equal but distinguishable, such as 0.0 and -0.0, because the view stores only one key per group.
- * If the view has the same groups as the query, nothing is aggregated again, and the query can use any aggregate function whose result the view stores.
+ * If the view has the same groups as the query, nothing is aggregated again, and the query can use
+ * any aggregate function whose result the view stores.
  */
 final class AggregateViewMatch {
   private final RelNode scan;
@@ -51,7 +52,8 @@ final class AggregateViewMatch {
   private final JoinBlock block;
 
   /**
-   * Maps each output field of the view's aggregate to the field of the scan that stores it; -1 if the field is not stored.
+   * Maps each output field of the view's aggregate to the field of the scan that stores it; -1 if
+   * the field is not stored.
    */
   private final int[] scanFieldByOutput;
 
@@ -92,7 +94,8 @@ final class AggregateViewMatch {
   }
 
   /**
-   * Returns all alternative trees that compute the query's aggregate from the view. Each tree has the same fields as the aggregate.
+   * Returns all alternative trees that compute the query's aggregate from the view. Each tree has
+   * the same fields as the aggregate.
    */
   List<RelNode> replacements(Aggregate query) {
     // Over an empty input, a view without grouping keys has one row, but a query with keys has
@@ -120,7 +123,8 @@ final class AggregateViewMatch {
   }
 
   /**
-   * Builds one tree that computes the query's aggregate from the view, for one match of their joins.
+   * Builds one tree that computes the query's aggregate from the view, for one match of their
+   * joins.
    */
   private final class ViewReplacement {
     private final Aggregate query;
@@ -264,7 +268,9 @@ final class AggregateViewMatch {
     }
 
     /**
-     * Computes an aggregate call of the query by merging several groups of the view. Returns an expression over the output of the merging aggregate; empty if the call cannot be computed from the view.
+     * Computes an aggregate call of the query by merging several groups of the view. Returns an
+     * expression over the output of the merging aggregate; empty if the call cannot be computed
+     * from the view.
      */
     private Optional<RexNode> rollUp(AggregateCall call) {
       if (!hasNoModifiers(call)) {
@@ -328,8 +334,8 @@ final class AggregateViewMatch {
     }
 
     /**
-     * Computes an aggregate call whose arguments depend only on grouping keys of the view. This works for functions whose result depends only on
-     * which values occur, not on how often.
+     * Computes an aggregate call whose arguments depend only on grouping keys of the view. This
+     * works for functions whose result depends only on which values occur, not on how often.
      */
     private Optional<RexNode> aggregateOverKeys(AggregateCall call) {
       List<Integer> positions = new ArrayList<>();

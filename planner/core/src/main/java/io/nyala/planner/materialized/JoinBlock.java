@@ -35,7 +35,8 @@ final class JoinBlock {
   /**
    * One input (leaf) of the join tree.
    *
-   * @param table the table's name if the input scans a stored table without a row filter or masks; otherwise empty
+   * @param table the table's name if the input scans a stored table without a row filter or masks;
+   *     otherwise empty
    * @param first the position of the leaf's first column in the block
    * @param fields the position in the block of each field of {@code rel}
    */

@@ -52,7 +52,9 @@ final class JoinBlockMatch {
   private final RelNode joined;
 
   /**
-   * Maps expressions to the fields of {@link #joined} that hold their values. The keys are in canonical form under the view's column equalities. {@code fieldsByQueryExpression} is the same map under the query's column equalities.
+   * Maps expressions to the fields of {@link #joined} that hold their values. The keys are in
+   * canonical form under the view's column equalities. {@code fieldsByQueryExpression} is the same
+   * map under the query's column equalities.
    */
   private final Map<RexNode, Integer> fieldsByViewExpression = new HashMap<>();
 
@@ -98,8 +100,8 @@ final class JoinBlockMatch {
    * with itself.
    *
    * @param scan the scan of the view's table
-   * @param columns the defining expression of each field of the scan, in terms of the columns of {@code view}; null for fields
-   *     that cannot be used, such as sums
+   * @param columns the defining expression of each field of the scan, in terms of the columns of
+   *     {@code view}; null for fields that cannot be used, such as sums
    */
   static List<JoinBlockMatch> find(
       JoinBlock view, JoinBlock query, RelNode scan, List<@Nullable RexNode> columns) {
@@ -243,8 +245,8 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Rewrites an expression of the query so that it refers to the fields that {@link #buildRows} returns. Returns empty if
-   * the view lacks a column that the expression needs.
+   * Rewrites an expression of the query so that it refers to the fields that {@link #buildRows}
+   * returns. Returns empty if the view lacks a column that the expression needs.
    */
   Optional<RexNode> expressOverView(RexNode expression) {
     return Optional.ofNullable(
@@ -284,7 +286,8 @@ final class JoinBlockMatch {
    * Returns the rows of the query's block, computed from the view and the tables that it does not
    * cover. Returns empty if a condition needs a column that the view lacks.
    *
-   * @param isEvaluableOverView tests whether a condition gives the same result on the view's columns as on the query's original columns
+   * @param isEvaluableOverView tests whether a condition gives the same result on the view's
+   *     columns as on the query's original columns
    */
   Optional<RelNode> buildRows(Predicate<RexNode> isEvaluableOverView) {
     List<RexNode> conditions = new ArrayList<>();
@@ -306,7 +309,8 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Returns a node that reads the view and has the same fields as {@code replaced}. Returns empty if the view lacks a required column.
+   * Returns a node that reads the view and has the same fields as {@code replaced}. Returns empty
+   * if the view lacks a required column.
    */
   Optional<RelNode> replacement(RelNode replaced) {
     Optional<RelNode> rows = buildRows(condition -> true);
@@ -325,7 +329,8 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Adds a projection that gives {@code rows} the same fields as {@code replaced}, and then runs predicate push-down on the result.
+   * Adds a projection that gives {@code rows} the same fields as {@code replaced}, and then runs
+   * predicate push-down on the result.
    */
   static RelNode projectToReplacedFields(RelNode rows, List<RexNode> outputs, RelNode replaced) {
     HiveRexBuilder builder = RelClusters.rexBuilder(rows.getCluster());

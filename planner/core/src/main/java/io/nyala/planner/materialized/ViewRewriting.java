@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a query to read materialized views where that gives the same rows at a lower cost. There
- * are two kinds of matches. A part of the query can be identical to the query of a view. Or the part consists of inner joins, possibly below an aggregate, and a view contains all data that it needs; {@link JoinBlockMatch} and {@link AggregateViewMatch} detect this case. Whether a view is current
- * is checked only when the plan would read it, because the check may have to look at many files.
+ * are two kinds of matches. A part of the query can be identical to the query of a view. Or the
+ * part consists of inner joins, possibly below an aggregate, and a view contains all data that it
+ * needs; {@link JoinBlockMatch} and {@link AggregateViewMatch} detect this case. Whether a view is
+ * current is checked only when the plan would read it, because the check may have to look at many
+ * files.
  *
  * <p>Used for one query by one thread.
  */
@@ -67,7 +70,8 @@ public final class ViewRewriting {
   }
 
   /**
-   * A materialized view with its normalized query, prepared for matching against parts of the statement.
+   * A materialized view with its normalized query, prepared for matching against parts of the
+   * statement.
    */
   private record View(
       TableSnapshot table,
@@ -120,7 +124,8 @@ public final class ViewRewriting {
   }
 
   /**
-   * @param isInsideJoinBlock whether {@code rel} is inside a {@link JoinBlock} that an ancestor node matches as a whole
+   * @param isInsideJoinBlock whether {@code rel} is inside a {@link JoinBlock} that an ancestor
+   *     node matches as a whole
    */
   private RelNode rewrite(RelNode rel, boolean isInsideJoinBlock) {
     boolean isJoinBlockNode =

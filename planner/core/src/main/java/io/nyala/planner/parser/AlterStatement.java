@@ -277,11 +277,12 @@ public sealed interface AlterStatement extends Statement {
   /** EXECUTE EXPIRE_SNAPSHOTS. */
   record ExpireSnapshots(Expiry expiry) implements TableChange {}
 
-  /** The snapshots that EXPIRE_SNAPSHOTS removes. Times are unparsed strings, as written in the statement. */
+  /**
+   * The snapshots that EXPIRE_SNAPSHOTS removes. Times are unparsed strings, as written in the
+   * statement.
+   */
   sealed interface Expiry {
-    /**
-     * The snapshots that have expired according to the table's retention properties.
-     */
+    /** The snapshots that have expired according to the table's retention properties. */
     record ByProperties() implements Expiry {}
 
     record RetainLast(int count) implements Expiry {}

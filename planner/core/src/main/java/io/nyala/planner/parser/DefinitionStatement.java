@@ -41,8 +41,8 @@ public sealed interface DefinitionStatement extends Statement {
   record SortColumn(Identifier column, boolean descending) {}
 
   /**
-   * The storage format of a table as the statement declares it. If all values are empty, Hive's default
-   * applies.
+   * The storage format of a table as the statement declares it. If all values are empty, Hive's
+   * default applies.
    *
    * @param fileFormat the format in STORED AS in upper case, such as {@code ORC} or {@code
    *     TEXTFILE}
@@ -114,9 +114,7 @@ public sealed interface DefinitionStatement extends Statement {
       properties = Map.copyOf(properties);
     }
 
-    /**
-     * Creates the statement for a table that is not an Iceberg table.
-     */
+    /** Creates the statement for a table that is not an Iceberg table. */
     public CreateTable(
         QualifiedName name,
         boolean temporary,
@@ -303,7 +301,8 @@ public sealed interface DefinitionStatement extends Statement {
   record PartitionComparison(Identifier column, String operator, SqlExpression value) {}
 
   /**
-   * ALTER TABLE … DROP PARTITION. {@code partitions} has one list of conditions per PARTITION clause. A partition is dropped if it fulfils all conditions of at least one clause.
+   * ALTER TABLE … DROP PARTITION. {@code partitions} has one list of conditions per PARTITION
+   * clause. A partition is dropped if it fulfils all conditions of at least one clause.
    */
   record DropPartitions(
       QualifiedName table,

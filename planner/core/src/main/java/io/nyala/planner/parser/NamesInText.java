@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The table and column names in a view's SQL text, including its subqueries. They are collected without access to a
- * catalog.
+ * The table and column names in a view's SQL text, including its subqueries. They are collected
+ * without access to a catalog.
  *
  * @param tables the tables with their databases
  * @param columns all names in lower case that could be column names; the set can also contain
@@ -32,7 +32,9 @@ public record NamesInText(Set<TableName> tables, Set<String> columns) {
   /**
    * Collects the names in a part of the query.
    *
-   * @param commonTableNames the names of common tables. These are the tables defined by WITH. A view's stored text qualifies every real table with its database, so the two kinds of names cannot be confused.
+   * @param commonTableNames the names of common tables. These are the tables defined by WITH. A
+   *     view's stored text qualifies every real table with its database, so the two kinds of names
+   *     cannot be confused.
    */
   private void visit(Object part, String database, Set<String> commonTableNames) {
     if (part instanceof Collection<?> parts) {

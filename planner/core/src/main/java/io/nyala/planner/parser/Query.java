@@ -23,7 +23,8 @@ public record Query(
   }
 
   /**
-   * Returns the query without DISTRIBUTE BY and SORT BY. If the query has a LIMIT, the clauses are kept, because they then determine which rows are returned.
+   * Returns the query without DISTRIBUTE BY and SORT BY. If the query has a LIMIT, the clauses are
+   * kept, because they then determine which rows are returned.
    */
   public Query withoutArrangement() {
     return new Query(
@@ -74,8 +75,8 @@ public record Query(
    * @param groupBy the keys; empty without GROUP BY
    * @param groupingSets one list of positions in {@code groupBy} per grouping set; empty for a
    *     single set of all keys
-   * @param repeatedKeys the occurrences of the keys inside the GROUPING SETS clause; they must have the same text as in
-   *     GROUP BY
+   * @param repeatedKeys the occurrences of the keys inside the GROUPING SETS clause; they must have
+   *     the same text as in GROUP BY
    * @param qualify the condition of QUALIFY, which can use window functions
    * @param windows the windows that the WINDOW clause defines
    */

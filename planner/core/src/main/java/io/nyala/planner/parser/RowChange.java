@@ -9,7 +9,10 @@ public sealed interface RowChange extends Statement.Write {
   /** Returns the table whose rows change. */
   Relation.TableReference target();
 
-  /** Returns the clauses that update or delete existing rows. The first clause whose condition holds applies. */
+  /**
+   * Returns the clauses that update or delete existing rows. The first clause whose condition holds
+   * applies.
+   */
   List<Matched> matched();
 
   @Override

@@ -75,9 +75,7 @@ public sealed interface SqlExpression {
       return parts.get(parts.size() - 1);
     }
 
-    /**
-     * Returns the prefix of this name that has {@code count} parts.
-     */
+    /** Returns the prefix of this name that has {@code count} parts. */
     public ColumnName first(int count) {
       return new ColumnName(location, parts.subList(0, count));
     }

@@ -140,9 +140,7 @@ public sealed interface Statement
     FORMATTED,
     /** The fragments with the run-time metrics: {@code EXPLAIN ANALYZE}. */
     ANALYZE,
-    /**
-     * The fragments with the run-time metrics, as JSON: {@code EXPLAIN ANALYZE FORMATTED}.
-     */
+    /** The fragments with the run-time metrics, as JSON: {@code EXPLAIN ANALYZE FORMATTED}. */
     ANALYZE_FORMATTED,
     /** The privileges that the statement requires: {@code EXPLAIN AUTHORIZATION}. */
     AUTHORIZATION,

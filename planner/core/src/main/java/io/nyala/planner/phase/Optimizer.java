@@ -86,7 +86,8 @@ public final class Optimizer {
   }
 
   /**
-   * Returns whether a phase is disabled. Some phases run a second time, under their name with the suffix {@code -again}. Disabling the phase disables both runs.
+   * Returns whether a phase is disabled. Some phases run a second time, under their name with the
+   * suffix {@code -again}. Disabling the phase disables both runs.
    */
   private static boolean isDisabled(Phase phase, Set<String> disabled) {
     return disabled.contains("all")
@@ -112,9 +113,7 @@ public final class Optimizer {
     return optimized;
   }
 
-  /**
-   * Runs the phases that precede the rewriting with materialized views.
-   */
+  /** Runs the phases that precede the rewriting with materialized views. */
   public RelNode prepare(RelNode rel) {
     return run(phases.subList(0, viewRewritingPhaseIndex()), rel, false);
   }

@@ -25,7 +25,8 @@ import org.apache.calcite.rel.core.Aggregate;
  */
 final class AggregatePlanner {
   /**
-   * If the number of groups exceeds this share of the number of rows, partial aggregation before the exchange is not worthwhile.
+   * If the number of groups exceeds this share of the number of rows, partial aggregation before
+   * the exchange is not worthwhile.
    */
   private static final double USELESS_PARTIAL_GROUP_RATIO = 0.7;
 

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * Selects the buckets that a scan has to read if the query compares all bucket columns with constants. The
- * bucket number is {@code (murmur_hash(columns) & 0x7fffffff) % count}; this class supports only
- * bucketing version 2. The storage layer skips a file only if it can determine the file's bucket
- * number.
+ * Selects the buckets that a scan has to read if the query compares all bucket columns with
+ * constants. The bucket number is {@code (murmur_hash(columns) & 0x7fffffff) % count}; this class
+ * supports only bucketing version 2. The storage layer skips a file only if it can determine the
+ * file's bucket number.
  */
 final class BucketPruning {
   private static final int MAX_COMBINATIONS = 1_000;
@@ -101,7 +101,8 @@ final class BucketPruning {
   }
 
   /**
-   * Returns the values to which the conjuncts restrict a column; empty if no conjunct restricts the column to a list of constants.
+   * Returns the values to which the conjuncts restrict a column; empty if no conjunct restricts the
+   * column to a list of constants.
    */
   private static Optional<List<Literal>> allowedValues(
       List<Expression> conjuncts, int index, DataType type) {

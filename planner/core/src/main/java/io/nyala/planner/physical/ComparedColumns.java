@@ -84,7 +84,8 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
   }
 
   /**
-   * Returns whether the conjunct is a range comparison whose operands refer to different inputs of the join.
+   * Returns whether the conjunct is a range comparison whose operands refer to different inputs of
+   * the join.
    */
   private static boolean isRangeComparisonAcrossInputs(RexNode conjunct, int leftCount) {
     boolean isRangeComparison =
@@ -108,7 +109,8 @@ record ComparedColumns(List<RexNode> left, List<RexNode> right, Optional<RexNode
   }
 
   /**
-   * Shifts the field references of an operand from the joined row to the join input that the operand reads.
+   * Shifts the field references of an operand from the joined row to the join input that the
+   * operand reads.
    */
   private static RexNode shiftToInputFields(RexNode operand, int leftCount) {
     return isLeft(operand, leftCount)

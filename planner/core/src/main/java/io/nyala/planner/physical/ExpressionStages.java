@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits deeply nested expressions into stages. A stage is a projection that computes subexpressions ("parts") as additional columns. Serialization, compilation and evaluation of an
+ * Splits deeply nested expressions into stages. A stage is a projection that computes
+ * subexpressions ("parts") as additional columns. Serialization, compilation and evaluation of an
  * expression are recursive and run on threads with ordinary stacks, but generated statements can
  * have chains of thousands of operators.
  *
@@ -66,7 +67,8 @@ final class ExpressionStages {
   }
 
   /**
-   * The result of splitting. {@code input} produces the original columns followed by the computed parts, and the shallow {@code expressions} refer to its columns.
+   * The result of splitting. {@code input} produces the original columns followed by the computed
+   * parts, and the shallow {@code expressions} refer to its columns.
    */
   private record StagedExpressions(PlanNode input, List<Expression> expressions) {}
 
@@ -110,9 +112,7 @@ final class ExpressionStages {
 
   /** Splits expressions into parts of {@link #MAX_STAGE_DEPTH} levels, from the leaves upwards. */
   private static final class Splitter {
-    /**
-     * The column position of the first part of each stage.
-     */
+    /** The column position of the first part of each stage. */
     private final List<Integer> firstColumnOfStage = new ArrayList<>();
 
     /** The parts that each stage computes. Parts of the first stage read only the input. */
@@ -140,7 +140,8 @@ final class ExpressionStages {
     private record Remainder(Expression expression, int height, int stage) {}
 
     /**
-     * Returns the expression with its deep parts replaced by references to the columns that compute them.
+     * Returns the expression with its deep parts replaced by references to the columns that compute
+     * them.
      */
     Expression split(Expression expression) {
       return split(expression, true).expression();

@@ -25,10 +25,11 @@ import org.apache.calcite.rex.RexNode;
 
 /**
  * Chooses the build side and the distribution of a join. The right input of the plan node is the
- * build side. The build side can be broadcast to every executor only if the join never returns a build row without a probe row. Otherwise every executor would return its copy of that row. This excludes FULL joins and all RIGHT
- * kinds. A mark join (which appends a boolean column that shows whether each probe row has a match)
- * needs the whole build side in each task, because a single NULL key on the build side makes the
- * result unknown for every row without a match.
+ * build side. The build side can be broadcast to every executor only if the join never returns a
+ * build row without a probe row. Otherwise every executor would return its copy of that row. This
+ * excludes FULL joins and all RIGHT kinds. A mark join (which appends a boolean column that shows
+ * whether each probe row has a match) needs the whole build side in each task, because a single
+ * NULL key on the build side makes the result unknown for every row without a match.
  */
 final class JoinPlanner {
   /**
@@ -54,16 +55,15 @@ final class JoinPlanner {
   }
 
   /**
-   * One input of the join, with the positions of its key columns. Key expressions have already been computed as columns.
+   * One input of the join, with the positions of its key columns. Key expressions have already been
+   * computed as columns.
    */
   private record Side(PhysicalRel rel, int fieldCount, List<Integer> keys) {
     Side withRel(PhysicalRel newRel) {
       return new Side(newRel, fieldCount, keys);
     }
 
-    /**
-     * Returns the indexes of the join keys by which this input's rows are already partitioned.
-     */
+    /** Returns the indexes of the join keys by which this input's rows are already partitioned. */
     List<Integer> keyIndexes(List<List<Integer>> placedBy) {
       IndexedList<Integer> positions = new IndexedList<>();
       keys.forEach(positions::append);
@@ -113,7 +113,8 @@ final class JoinPlanner {
   }
 
   /**
-   * Returns the placement of the probe side. The build side's key columns are added to the placement's keys, because they equal the probe side's key columns after the join.
+   * Returns the placement of the probe side. The build side's key columns are added to the
+   * placement's keys, because they equal the probe side's key columns after the join.
    */
   private static Placement withEqualKeys(DistributedSides distributed) {
     Side probe = distributed.probe();
@@ -148,7 +149,8 @@ final class JoinPlanner {
    * Plans an input and appends computed keys to its columns. Keys that are plain references use the
    * existing columns.
    *
-   * @param compared operands of range comparisons, which are also appended; empty if the join has equality keys
+   * @param compared operands of range comparisons, which are also appended; empty if the join has
+   *     equality keys
    */
   private Side planSide(RelNode rel, List<RexNode> keys, List<RexNode> compared) {
     PhysicalRel input = planner.plan(rel, false);
@@ -342,7 +344,8 @@ final class JoinPlanner {
     }
 
     /**
-     * Returns whether the rows of the other join input should be sent to this input's buckets. The key types must match, and the other input must not already be hashed by the join keys.
+     * Returns whether the rows of the other join input should be sent to this input's buckets. The
+     * key types must match, and the other input must not already be hashed by the join keys.
      */
     boolean canReceive(Side other) {
       return !isHashedByKeys(other)
@@ -411,7 +414,8 @@ final class JoinPlanner {
   }
 
   /**
-   * Returns the placement of the joined rows. It is taken from an input whose columns the join never pads with NULLs.
+   * Returns the placement of the joined rows. It is taken from an input whose columns the join
+   * never pads with NULLs. After a FULL join, no keys are known.
    */
   private static Placement placement(JoinKind kind, Side probe, Side build) {
     return switch (kind) {
@@ -493,7 +497,8 @@ final class JoinPlanner {
   }
 
   /**
-   * Returns the column names of the join node, before computed keys are dropped and a swap of the inputs is undone.
+   * Returns the column names of the join node, before computed keys are dropped and a swap of the
+   * inputs is undone.
    */
   private static List<String> columnNames(
       Join join, JoinKind kind, DistributedSides distributed, boolean swap) {

@@ -31,8 +31,8 @@ public record OptimizerSettings(
   }
 
   /**
-   * Returns whether an optimization of the physical planner, such as bucketed scans, is disabled. The
-   * setting that disables optimizer phases also accepts the names of these optimizations.
+   * Returns whether an optimization of the physical planner, such as bucketed scans, is disabled.
+   * The setting that disables optimizer phases also accepts the names of these optimizations.
    */
   boolean isDisabled(String choice) {
     return disabledPhases.contains("all") || disabledPhases.contains(choice);

@@ -18,9 +18,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates conditions for partition pruning. The input is the distinct combinations of partition column values. The result is the combinations for which a condition can be true. Generated conditions can have many thousands of
- * parts. Comparisons of a column with a constant therefore use an index; only other conditions are
- * evaluated for each combination.
+ * Evaluates conditions for partition pruning. The input is the distinct combinations of partition
+ * column values. The result is the combinations for which a condition can be true. Generated
+ * conditions can have many thousands of parts. Comparisons of a column with a constant therefore
+ * use an index; only other conditions are evaluated for each combination.
  */
 final class PartitionValueIndex {
   private final UnaryOperator<Expression> interpreter;
@@ -30,8 +31,8 @@ final class PartitionValueIndex {
 
   /**
    * Maps the position of a partition column and a value to the indexes of the combinations that
-   * contain the value. The indexes are stored in lists, because a bit set for each value would take too much
-   * memory.
+   * contain the value. The indexes are stored in lists, because a bit set for each value would take
+   * too much memory.
    */
   private final Map<Integer, Map<Literal, List<Integer>>> indexes = new HashMap<>();
 

@@ -220,7 +220,8 @@ final class RelPlanner {
   }
 
   /**
-   * Returns the placement after a projection. The partitioning keys are kept only if the projection outputs their columns unchanged.
+   * Returns the placement after a projection. The partitioning keys are kept only if the projection
+   * outputs their columns unchanged.
    */
   private static Placement placementAfterProject(Placement placement, List<RexNode> expressions) {
     Map<Integer, Integer> positions = new HashMap<>();

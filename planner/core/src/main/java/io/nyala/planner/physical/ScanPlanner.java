@@ -39,7 +39,8 @@ import org.apache.calcite.rex.RexNode;
 /**
  * Plans {@link SecureScan} nodes, which contain a table scan with its row filter and masks. This
  * class may look into their inner trees, because all optimizer rules have already run. This class
- * decides what each table scan reads: the partitions, the buckets, and the conjuncts by which file readers may skip data.
+ * decides what each table scan reads: the partitions, the buckets, and the conjuncts by which file
+ * readers may skip data.
  */
 final class ScanPlanner {
   private final FragmentBuilder fragments;
@@ -226,7 +227,8 @@ final class ScanPlanner {
   }
 
   /**
-   * Returns the conjuncts of the row filter and those pushed down from the user's query, as expressions over the scan's columns.
+   * Returns the conjuncts of the row filter and those pushed down from the user's query, as
+   * expressions over the scan's columns.
    */
   private List<Expression> conjuncts(
       StoredScan scan, SecureScan owner, List<RexNode> policyConjuncts) {

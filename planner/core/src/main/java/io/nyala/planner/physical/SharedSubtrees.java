@@ -27,8 +27,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 
 /**
- * Finds subtrees that occur several times in an optimised tree and are worth computing only once. They
- * come, for example, from a common table or a view that is read twice.
+ * Finds subtrees that occur several times in an optimised tree and are worth computing only once.
+ * They come, for example, from a common table or a view that is read twice.
  *
  * <pre>
  *   Join                          Join
@@ -38,13 +38,15 @@ import org.apache.calcite.rex.RexUtil;
  *       sales
  * </pre>
  *
- * Two subtrees are equal if their corresponding nodes have the same expressions and types. Protected scans must also have the same row filter, masks and access decision. Subtrees whose
- * rows differ between evaluations, such as those with {@code rand()}, are never equal. Subtrees inside
- * protected scans are not considered.
+ * Two subtrees are equal if their corresponding nodes have the same expressions and types.
+ * Protected scans must also have the same row filter, masks and access decision. Subtrees whose
+ * rows differ between evaluations, such as those with {@code rand()}, are never equal. Subtrees
+ * inside protected scans are not considered.
  */
 final class SharedSubtrees {
   /**
-   * A subtree is shared only if it processes at least this many rows per result row. Below this ratio, computing it again is cheaper than storing its result.
+   * A subtree is shared only if it processes more than this many rows per result row. Below this
+   * ratio, computing it again is cheaper than storing its result.
    */
   private static final double MIN_COST_RATIO = 4;
 
@@ -166,7 +168,9 @@ final class SharedSubtrees {
   }
 
   /**
-   * Returns an id that is the same for all expressions with the same structure and types. The key of a call uses the ids of its operands instead of its string form, because building that string at every level of a deep expression would take quadratic time.
+   * Returns an id that is the same for all expressions with the same structure and types. The key
+   * of a call uses the ids of its operands instead of its string form, because building that string
+   * at every level of a deep expression would take quadratic time.
    */
   private int structureId(RexNode expression) {
     List<Object> key = new ArrayList<>();
@@ -186,7 +190,8 @@ final class SharedSubtrees {
   }
 
   /**
-   * Adds the properties of a protected scan to a structure key. The signature and the column list of the access decision are left out, because the query and the scanned columns determine them.
+   * Adds the properties of a protected scan to a structure key. The signature and the column list
+   * of the access decision are left out, because the query and the scanned columns determine them.
    */
   private void addScanToKey(SecureScan scan, List<Object> key, List<RexNode> expressions) {
     AccessDecision decision = scan.decision();

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SortPlanner {
   /**
-   * The largest limit for which a top-N heap is used. For larger limits the heap is no faster than a full sort, and only the sort can spill to disk.
+   * The largest limit for which a top-N heap is used. For larger limits the heap is no faster than
+   * a full sort, and only the sort can spill to disk.
    */
   private static final long MAX_TOP_N_ROWS = 100_000;
 

@@ -65,9 +65,7 @@ final class WindowPlanner {
     this.rex = rex;
   }
 
-  /**
-   * The partition keys and the sort order that all functions of one window operator share.
-   */
+  /** The partition keys and the sort order that all functions of one window operator share. */
   private record WindowGroup(List<Integer> partition, List<SortKey> order) {}
 
   PhysicalRel plan(Project project) {

@@ -33,7 +33,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *   <li>The rows of a dynamic partition go to a single writer, so that a partition does not get a
  *       file from every task. If the query has DISTRIBUTE BY or SORT BY, those clauses determine
  *       where the rows go instead.
- *   <li>For UPDATE, DELETE and MERGE, the rows of one partition and bucket go to a single writer, sorted by their keys.
+ *   <li>For UPDATE, DELETE and MERGE, the rows of one partition and bucket go to a single writer,
+ *       sorted by their keys.
  *   <li>In all other cases, each task writes its own rows.
  *   <li>Rows that are only read for statistics stay in their tasks.
  * </ul>
@@ -128,7 +129,9 @@ final class WritePlanner {
   }
 
   /**
-   * For a full ACID table, replaces by NULL all partition values that are stored in Hive's default partition. Otherwise the rows of that one partition would have different keys and could go to different writers.
+   * For a full ACID table, replaces by NULL all partition values that are stored in Hive's default
+   * partition. Otherwise the rows of that one partition would have different keys and could go to
+   * different writers.
    */
   private static RelNode withNullForDefaultPartition(RelNode rows, WriteSpec write) {
     if (write.keyed().isEmpty() || write.dynamicPartitionColumns().isEmpty()) {
@@ -158,7 +161,8 @@ final class WritePlanner {
   }
 
   /**
-   * Returns the string values that are stored in Hive's default partition, except those too long for the type.
+   * Returns the string values that are stored in Hive's default partition, except those too long
+   * for the type.
    */
   private static List<String> defaultPartitionValues(DataType type) {
     int length =
@@ -241,7 +245,8 @@ final class WritePlanner {
   }
 
   /**
-   * Returns the dynamic partition columns as sort keys if the write can produce many partitions. Otherwise returns an empty list.
+   * Returns the dynamic partition columns as sort keys if the write can produce many partitions.
+   * Otherwise returns an empty list.
    */
   private static List<SortKey> partitionOrder(PhysicalRel input, WriteSpec write) {
     List<SortKey> order = new ArrayList<>();

@@ -92,8 +92,8 @@ public record PlannedQuery(
   }
 
   /**
-   * Returns whether all tables that the plan reads by bucket still have correctly bucketed files. Files can change
-   * without the catalog being notified.
+   * Returns whether all tables that the plan reads by bucket still have correctly bucketed files.
+   * Files can change without the catalog being notified.
    */
   public boolean isStillBucketed(CatalogSnapshot catalog) {
     Set<Integer> bucketedScanIds = new HashSet<>();

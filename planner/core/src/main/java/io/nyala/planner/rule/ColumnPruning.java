@@ -43,7 +43,8 @@ public final class ColumnPruning {
   private ColumnPruning() {}
 
   /**
-   * Returns a tree with the same output fields, in which the inner nodes produce only the columns that are needed.
+   * Returns a tree with the same output fields, in which the inner nodes produce only the columns
+   * that are needed.
    */
   public static RelNode apply(RelNode rel) {
     int count = rel.getRowType().getFieldCount();
@@ -230,7 +231,8 @@ public final class ColumnPruning {
   }
 
   /**
-   * Adds a projection that drops the columns which the pruned node reads but its parent does not need. A later step merges this projection or pushes it down.
+   * Adds a projection that drops the columns which the pruned node reads but its parent does not
+   * need. A later step merges this projection or pushes it down.
    */
   private static PrunedNode dropUnneeded(PrunedNode pruned, ImmutableBitSet needed) {
     if (needed.isEmpty() || ImmutableBitSet.of(pruned.originalFields()).equals(needed)) {

@@ -20,8 +20,9 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Decides where to evaluate each conjunct of a join condition or of a filter above the join: on one of the inputs, in the join
- * condition, or above the join. It also copies conditions on a join key of one input to the equal key of the other input.
+ * Decides where to evaluate each conjunct of a join condition or of a filter above the join: on one
+ * of the inputs, in the join condition, or above the join. It also copies conditions on a join key
+ * of one input to the equal key of the other input.
  */
 final class JoinPredicates {
   private final Join join;
@@ -111,9 +112,9 @@ final class JoinPredicates {
   }
 
   /**
-   * Derives conditions for the individual join inputs from a disjunction. For example, (a.x = 1 AND b.y = 2) OR (a.x
-   * = 3 AND b.y = 4) implies a.x = 1 OR a.x = 3 for the left side, and a corresponding condition
-   * for the right side.
+   * Derives conditions for the individual join inputs from a disjunction. For example, (a.x = 1 AND
+   * b.y = 2) OR (a.x = 3 AND b.y = 4) implies a.x = 1 OR a.x = 3 for the left side, and a
+   * corresponding condition for the right side.
    */
   private void addImplied(RexNode predicate, boolean mayFilterLeft, boolean mayFilterRight) {
     if (predicate.getKind() != SqlKind.OR) {
@@ -213,9 +214,7 @@ final class JoinPredicates {
     return List.copyOf(predicates.getOrDefault(column, List.of()));
   }
 
-  /**
-   * Groups the cheap single-column predicates by the column that they read.
-   */
+  /** Groups the cheap single-column predicates by the column that they read. */
   private static Map<Integer, List<RexNode>> groupBySingleColumn(Set<RexNode> predicates) {
     Map<Integer, List<RexNode>> byColumn = new HashMap<>();
     for (RexNode predicate : predicates) {

@@ -73,7 +73,8 @@ public final class NestedPruning {
   }
 
   /**
-   * Determines which parts of its inputs' nested columns a node reads. {@code used} holds the parts of the node's output that are needed.
+   * Determines which parts of its inputs' nested columns a node reads. {@code used} holds the parts
+   * of the node's output that are needed.
    */
   private static List<UsedParts> usedPartsOfInputs(RelNode rel, UsedParts used) {
     if (rel instanceof Project project) {

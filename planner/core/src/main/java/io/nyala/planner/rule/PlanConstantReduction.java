@@ -26,8 +26,9 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlCaseOperator;
 
 /**
- * Evaluates calls over constants with Nyala's expression interpreter and replaces them by their value. It also drops operands of AND and OR, and branches of CASE, if constants make them irrelevant. Calls
- * whose evaluation fails are left for run time.
+ * Evaluates calls over constants with Nyala's expression interpreter and replaces them by their
+ * value. It also drops operands of AND and OR, and branches of CASE, if constants make them
+ * irrelevant. Calls whose evaluation fails are left for run time.
  */
 public final class PlanConstantReduction {
   private final UnaryOperator<Expression> interpreter;
@@ -57,7 +58,9 @@ public final class PlanConstantReduction {
   }
 
   /**
-   * Folds the constants in a projection. Each column keeps its original type, including nullability. A folded constant would otherwise be NOT NULL, which would change the types of the nodes above.
+   * Folds the constants in a projection. Each column keeps its original type, including
+   * nullability. A folded constant would otherwise be NOT NULL, which would change the types of the
+   * nodes above.
    */
   private static RelNode foldColumns(Project project, Folder folder) {
     List<RexNode> columns = new ArrayList<>();

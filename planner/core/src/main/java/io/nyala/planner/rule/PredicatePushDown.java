@@ -195,7 +195,8 @@ public final class PredicatePushDown {
   }
 
   /**
-   * Returns a stricter join type, such as INNER instead of LEFT, if the conditions above an outer join remove its NULL-padded rows.
+   * Returns a stricter join type, such as INNER instead of LEFT, if the conditions above an outer
+   * join remove its NULL-padded rows.
    */
   private static JoinRelType strengthenJoinType(Join join, List<RexNode> predicates) {
     JoinRelType type = join.getJoinType();

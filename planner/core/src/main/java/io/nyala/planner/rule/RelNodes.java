@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates relational nodes without Calcite's simplification, which does not follow Hive's
- * semantics. The type of each field reference is updated from the node's input, because rewrites of outer joins change the nullability of fields.
+ * semantics. The type of each field reference is updated from the node's input, because rewrites of
+ * outer joins change the nullability of fields.
  */
 public final class RelNodes {
   /** The factory that Calcite's own rules use. */
@@ -158,9 +159,7 @@ public final class RelNodes {
     return growth[0] <= MAX_SUBSTITUTED_NODES;
   }
 
-  /**
-   * Replaces each field reference by the expression at that position in {@code replacements}.
-   */
+  /** Replaces each field reference by the expression at that position in {@code replacements}. */
   public static RexNode substitute(RexNode rex, List<? extends RexNode> replacements) {
     return rex.accept(
         new RexShuttle() {
@@ -171,9 +170,7 @@ public final class RelNodes {
         });
   }
 
-  /**
-   * Changes the position of each field reference as {@code newIndex} specifies.
-   */
+  /** Changes the position of each field reference as {@code newIndex} specifies. */
   public static RexNode shift(RexNode rex, java.util.function.IntUnaryOperator newIndex) {
     return rex.accept(
         new RexShuttle() {

@@ -18,7 +18,9 @@ import org.apache.calcite.sql.SqlKind;
 
 /**
  * Decides whether a tree returns the same rows to every user at any time, as long as its tables do
- * not change. The tree must not contain a LIMIT, a user-defined function, or a table with a row filter or mask. Its built-in functions must not depend on random numbers, the time, the time zone or the user.
+ * not change. The tree must not contain a LIMIT, a user-defined function, or a table with a row
+ * filter or mask. Its built-in functions must not depend on random numbers, the time, the time zone
+ * or the user.
  */
 public final class RepeatableRows {
   private RepeatableRows() {}
@@ -42,10 +44,10 @@ public final class RepeatableRows {
   }
 
   /**
-   * Returns whether the values read from a table can depend on the session's time zone. This applies to
-   * TIMESTAMPLOCALTZ columns in formats other than ORC, because text files can contain values
-   * without a time zone. It also applies to partitioned tables, whose partitions can have any
-   * format.
+   * Returns whether the values read from a table can depend on the session's time zone. This
+   * applies to TIMESTAMPLOCALTZ columns in formats other than ORC, because text files can contain
+   * values without a time zone. It also applies to partitioned tables, whose partitions can have
+   * any format.
    */
   private static boolean dependsOnTimeZone(SecureScan scan) {
     return (scan.table().isPartitioned() || scan.table().storage().kind() != StorageFormat.Kind.ORC)

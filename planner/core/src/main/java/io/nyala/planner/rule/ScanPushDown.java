@@ -11,10 +11,10 @@ import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Pushes conjuncts of a filter into the {@link SecureScan} directly below it, so that file readers can skip data. Only
- * conjuncts over unmasked columns qualify, and only if they cannot reveal hidden rows; see {@link
- * Leakproof}. They are also evaluated above the scan, so the result does not depend on the
- * push-down.
+ * Pushes conjuncts of a filter into the {@link SecureScan} directly below it, so that file readers
+ * can skip data. Only conjuncts over unmasked columns qualify, and only if they cannot reveal
+ * hidden rows; see {@link Leakproof}. They are also evaluated above the scan, so the result does
+ * not depend on the push-down.
  */
 public final class ScanPushDown {
   private ScanPushDown() {}
@@ -58,7 +58,8 @@ public final class ScanPushDown {
   }
 
   /**
-   * Pushes conjuncts into a view that has a row filter or mask, down to the table scans in its query. Only those scans read files and can skip data.
+   * Pushes conjuncts into a view that has a row filter or mask, down to the table scans in its
+   * query. Only those scans read files and can skip data.
    */
   private static RelNode pushIntoView(SecureScan view, List<RexNode> conjuncts) {
     RelNode filtered =

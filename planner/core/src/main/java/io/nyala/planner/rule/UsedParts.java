@@ -141,7 +141,9 @@ final class UsedParts {
   }
 
   /**
-   * Given the used parts of the array that {@code map_keys} or {@code map_values} returns, determines the used parts of the map.
+   * Given the used parts of the array that {@code map_keys} or {@code map_values} returns,
+   * determines the used parts of the map.
+   *
    * @param column 0 for the keys, 1 for the values
    */
   private static ReadParts partsOfMap(ReadParts array, int column) {

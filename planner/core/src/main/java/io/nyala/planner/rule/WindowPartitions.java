@@ -11,7 +11,8 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Determines which conditions may be moved below window functions: those that keep or drop whole window partitions.
+ * Determines which conditions may be moved below window functions: those that keep or drop whole
+ * window partitions.
  */
 final class WindowPartitions {
   private WindowPartitions() {}

@@ -5,9 +5,9 @@
  * {@code phase}.
  *
  * <p>This package holds the rewrites that move or remove conditions, columns, limits and constants,
- * and the helpers that all rewrites share. {@link io.nyala.planner.rule.RelNodes} creates nodes, and {@link
- * io.nyala.planner.rule.ExpressionTraits} determines which expressions may be moved. Read {@link
- * io.nyala.planner.rule.PredicatePushDown} first as an example.
+ * and the helpers that all rewrites share. {@link io.nyala.planner.rule.RelNodes} creates nodes,
+ * and {@link io.nyala.planner.rule.ExpressionTraits} determines which expressions may be moved.
+ * Read {@link io.nyala.planner.rule.PredicatePushDown} first as an example.
  *
  * <p>Rewrites of joins, aggregates, subqueries and calls of user-defined functions have packages of
  * their own below this one.

@@ -2,7 +2,10 @@ package io.nyala.planner.stats;
 
 import io.nyala.spi.catalog.ColumnStatistics;
 
-/** Converts the metastore's column statistics to a {@link ColumnEstimate}, in which all bounds are doubles. */
+/**
+ * Converts the metastore's column statistics to a {@link ColumnEstimate}, in which all bounds are
+ * doubles.
+ */
 public final class ColumnStatisticsConverter {
   private ColumnStatisticsConverter() {}
 

@@ -32,8 +32,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Estimates the row counts and column statistics of relational nodes, from the leaves upwards. The results are cached per node object. Each query
- * has its own instance, used by one thread.
+ * Estimates the row counts and column statistics of relational nodes, from the leaves upwards. The
+ * results are cached per node object. Each query has its own instance, used by one thread.
  */
 public final class Estimator {
   private static final double DEFAULT_GROUPS_SHARE = 0.1;
@@ -135,7 +135,8 @@ public final class Estimator {
   }
 
   /**
-   * Estimates the output of a filter. Both the row count and the column statistics are adjusted for the conjuncts.
+   * Estimates the output of a filter. Both the row count and the column statistics are adjusted for
+   * the conjuncts.
    */
   public static RelEstimate filter(RelEstimate input, List<RexNode> conjuncts) {
     List<ColumnEstimate> columns = new ArrayList<>(input.columns());

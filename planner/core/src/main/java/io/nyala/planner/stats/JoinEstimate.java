@@ -9,7 +9,8 @@ import org.apache.calcite.sql.SqlKind;
 
 /**
  * Estimates the size of a join: |L|·|R| divided by the larger number of distinct key combinations.
- * This assumes that every key value of the side with fewer distinct keys also occurs on the other side.
+ * This assumes that every key value of the side with fewer distinct keys also occurs on the other
+ * side.
  */
 public final class JoinEstimate {
   /**

@@ -31,7 +31,8 @@ public record RelEstimate(double rows, List<ColumnEstimate> columns, boolean isF
   }
 
   /**
-   * Returns this estimate with all columns marked as coming from one table scan; see {@link ColumnEstimate.Origin}.
+   * Returns this estimate with all columns marked as coming from one table scan; see {@link
+   * ColumnEstimate.Origin}.
    */
   public RelEstimate withCommonOrigin() {
     ColumnEstimate.Origin table = new ColumnEstimate.Origin(rows);

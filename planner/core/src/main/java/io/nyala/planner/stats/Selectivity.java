@@ -33,8 +33,8 @@ public final class Selectivity {
 
   /**
    * Returns the selectivity of a conjunction. A lower and an upper bound of the same column are
-   * combined to a range. If a column has several other conditions, only the most selective one
-   * is used, because it usually implies the others.
+   * combined to a range. If a column has several other conditions, only the most selective one is
+   * used, because it usually implies the others.
    */
   public static double of(List<RexNode> conjuncts, List<ColumnEstimate> columns) {
     double product = 1;
@@ -101,7 +101,8 @@ public final class Selectivity {
   }
 
   /**
-   * Returns the selectivity of the second bound of a range. If the two bounds have the selectivities a and b, the range has the selectivity a + b − 1, not a · b.
+   * Returns the selectivity of the second bound of a range. If the two bounds have the
+   * selectivities a and b, the range has the selectivity a + b − 1, not a · b.
    */
   private static double ofSecondBound(
       RexNode first, int column, List<ColumnEstimate> columns, double selectivity) {

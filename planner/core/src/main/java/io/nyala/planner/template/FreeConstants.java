@@ -26,8 +26,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the "free" constants of a query: those that can be replaced in its cached plan without planning again. A free constant
- * meets these conditions:
+ * Finds the "free" constants of a query: those that can be replaced in its cached plan without
+ * planning again. A free constant meets these conditions:
  *
  * <ul>
  *   <li>The query reads a single table, and no policy filters or masks the table.
@@ -120,7 +120,8 @@ public final class FreeConstants {
   }
 
   /**
-   * Returns the stored column to which an expression refers. Returns empty if the column is a bucket column, or if its name occurs more than once after the keyword WHERE.
+   * Returns the stored column to which an expression refers. Returns empty if the column is a
+   * bucket column, or if its name occurs more than once after the keyword WHERE.
    */
   private Optional<Column> column(SqlExpression expression) {
     if (!(expression instanceof ColumnName columnName) || columnName.parts().size() > 2) {

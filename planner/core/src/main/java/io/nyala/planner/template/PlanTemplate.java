@@ -27,10 +27,12 @@ import java.util.function.UnaryOperator;
  * Creates and fills plan templates. A template is a plan with placeholders instead of constants,
  * and serves all statements that differ only in these constants.
  *
- * <p>A template is created from the plans of two such statements. The plans may differ only in the literals of comparisons, and each such literal must be a constant of the plan's statement. A value that merely happens to
- * equal a constant, for example in a row filter, is the same in both plans and therefore does not
- * become a placeholder. Comparing the plans also detects if a rule has removed a condition for both values of a constant. {@link FreeConstants} ensures that the plan would be the same for
- * any other constant.
+ * <p>A template is created from the plans of two such statements. The plans may differ only in the
+ * literals of comparisons, and each such literal must be a constant of the plan's statement. A
+ * value that merely happens to equal a constant, for example in a row filter, is the same in both
+ * plans and therefore does not become a placeholder. Comparing the plans also detects if a rule has
+ * removed a condition for both values of a constant. {@link FreeConstants} ensures that the plan
+ * would be the same for any other constant.
  */
 public final class PlanTemplate {
   /**
@@ -221,7 +223,8 @@ public final class PlanTemplate {
     }
 
     /**
-     * Returns whether two access decisions grant the same access. Fields that differ for each query, such as the query id, are ignored.
+     * Returns whether two access decisions grant the same access. Fields that differ for each
+     * query, such as the query id, are ignored.
      */
     private static boolean grantSameAccess(AccessDecision one, AccessDecision other) {
       return one.user().equals(other.user())
@@ -274,7 +277,9 @@ public final class PlanTemplate {
     }
 
     /**
-     * Returns the placeholder for two literals at the same position in both plans. Exactly one free constant must have the first value in the first statement and the second value in the second statement.
+     * Returns the placeholder for two literals at the same position in both plans. Exactly one free
+     * constant must have the first value in the first statement and the second value in the second
+     * statement.
      */
     private Expression placeholderFor(Literal literal, Literal counterpart) {
       int found = -1;

@@ -76,7 +76,8 @@ public record TextConstants(String shape, List<Constant> constants) {
     }
 
     /**
-     * Scans the whole statement. Returns false if it contains something that this scanner does not handle.
+     * Scans the whole statement. Returns false if it contains something that this scanner does not
+     * handle.
      */
     boolean read() {
       while (position < text.length()) {

@@ -58,7 +58,8 @@ public final class LiteralTranslator {
   }
 
   /**
-   * Converts an interval from milliseconds. The decimal places of the argument hold the nanoseconds.
+   * Converts an interval from milliseconds. The decimal places of the argument hold the
+   * nanoseconds.
    */
   private static TimestampValue toInterval(BigDecimal milliseconds) {
     BigDecimal nanos = milliseconds.movePointRight(6).setScale(0, RoundingMode.HALF_UP);

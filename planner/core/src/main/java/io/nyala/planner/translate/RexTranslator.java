@@ -30,7 +30,9 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Translates Calcite's expressions to the expressions of the distributed plan. Calcite's comparisons and logical operators become functions of the function registry or {@link Special} nodes. Any other operator becomes a call of the function with the same name in lower case.
+ * Translates Calcite's expressions to the expressions of the distributed plan. Calcite's
+ * comparisons and logical operators become functions of the function registry or {@link Special}
+ * nodes. Any other operator becomes a call of the function with the same name in lower case.
  */
 public final class RexTranslator {
   private static final Literal TRUE = new Literal(DataType.BOOLEAN, true);
@@ -48,7 +50,8 @@ public final class RexTranslator {
   }
 
   /**
-   * Translates an expression for a plan node whose columns are in the same order as the fields of the relational node.
+   * Translates an expression for a plan node whose columns are in the same order as the fields of
+   * the relational node.
    */
   public Expression translate(RexNode rex) {
     return translate(rex, IntUnaryOperator.identity());
@@ -135,7 +138,8 @@ public final class RexTranslator {
   }
 
   /**
-   * Sets the origin of all calls in a translated expression. The origin is the view or policy whose SQL text contains the call. Calls that already have an origin are not changed.
+   * Sets the origin of all calls in a translated expression. The origin is the view or policy whose
+   * SQL text contains the call. Calls that already have an origin are not changed.
    */
   private static Expression withOrigin(String origin, Expression node) {
     if (origin.isEmpty()
@@ -205,7 +209,8 @@ public final class RexTranslator {
 
   /**
    * Translates CASE. The branches get the type of the whole expression, because Calcite can have
-   * widened it. A CASE in the ELSE branch is merged into the outer CASE, because generated statements can nest thousands of them.
+   * widened it. A CASE in the ELSE branch is merged into the outer CASE, because generated
+   * statements can nest thousands of them.
    */
   private static Expression caseForm(DataType type, List<Expression> arguments) {
     List<Expression> typed = new ArrayList<>(arguments);

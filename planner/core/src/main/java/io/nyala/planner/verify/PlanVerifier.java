@@ -166,8 +166,8 @@ public final class PlanVerifier {
   }
 
   /**
-   * Collects the columns that the {@link StoredScan} of {@code owner} reads. Scans that belong to the policy's
-   * subqueries are verified separately.
+   * Collects the columns that the {@link StoredScan} of {@code owner} reads. Scans that belong to
+   * the policy's subqueries are verified separately.
    */
   private void collectReadColumns(
       String phase, SecureScan owner, RelNode rel, Set<String> readColumns) {

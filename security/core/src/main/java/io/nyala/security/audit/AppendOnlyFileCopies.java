@@ -194,7 +194,8 @@ final class AppendOnlyFileCopies {
   }
 
   /**
-   * Reads as many complete lines as fit into the buffer, starting at the byte offset {@code from}. The buffer is enlarged if not even one line fits.
+   * Reads as many complete lines as fit into the buffer, starting at the byte offset {@code from}.
+   * The buffer is enlarged if not even one line fits.
    */
   private static byte[] readWholeLines(FileChannel in, long from) throws IOException {
     for (int size = BUFFER_BYTES; ; size *= 2) {

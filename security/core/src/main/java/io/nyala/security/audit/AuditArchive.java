@@ -28,9 +28,10 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Reads audit records from files. These are the local files of an {@link AuditFile} of any process, or their copies in HDFS (see {@link HdfsAuditCopies}). Files are read line by line,
- * starting with the newest file. If a file cannot be read, methods throw a {@link NyalaException}
- * with STORAGE_ERROR, whose message is meant for administrators. Thread-safe.
+ * Reads audit records from files. These are the local files of an {@link AuditFile} of any process,
+ * or their copies in HDFS (see {@link HdfsAuditCopies}). Files are read line by line, starting with
+ * the newest file. If a file cannot be read, methods throw a {@link NyalaException} with
+ * STORAGE_ERROR, whose message is meant for administrators. Thread-safe.
  */
 public final class AuditArchive {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -155,7 +156,9 @@ public final class AuditArchive {
   }
 
   /**
-   * Passes each line of a file to {@code reader} until {@code reader} returns false. Returns true if the end of the file was reached. A file that was deleted in the meantime is treated as empty.
+   * Passes each line of a file to {@code reader} until {@code reader} returns false. Returns true
+   * if the end of the file was reached. A file that was deleted in the meantime is treated as
+   * empty.
    */
   private boolean read(FileStatus file, Predicate<String> reader) {
     // A killed process may have written half a character, which Files.newBufferedReader rejects.
@@ -220,7 +223,8 @@ public final class AuditArchive {
   }
 
   /**
-   * Creates the error for a file or directory that cannot be read. The cause can contain names of hosts and accounts, so it is logged but left out of the message.
+   * Creates the error for a file or directory that cannot be read. The cause can contain names of
+   * hosts and accounts, so it is logged but left out of the message.
    */
   private static NyalaException unreadableError(Path location, Exception cause) {
     boolean local = "file".equals(location.toUri().getScheme());

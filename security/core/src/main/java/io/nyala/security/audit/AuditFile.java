@@ -84,7 +84,8 @@ public final class AuditFile implements AuditLog, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * An element of the queue. It holds either an audit record or a latch. A flushing caller waits on the latch until all earlier records are written.
+   * An element of the queue. It holds either an audit record or a latch. A flushing caller waits on
+   * the latch until all earlier records are written.
    */
   private record QueueItem(@Nullable AuditRecord entry, @Nullable CountDownLatch flushLatch) {}
 

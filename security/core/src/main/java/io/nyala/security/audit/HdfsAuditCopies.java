@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the audit files of this process to HDFS. HDFS holds the files of all processes, in one directory per day. A local file is deleted only after it was copied.
+ * Copies the audit files of this process to HDFS. HDFS holds the files of all processes, in one
+ * directory per day. A local file is deleted only after it was copied.
  */
 public final class HdfsAuditCopies implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HdfsAuditCopies.class);

@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Rate-limits the audit records of denied requests and logins. At most {@link #MAX_RECORDS_PER_SECOND} records per second are written for each user. Further refusals are only counted, and the user's next record carries their number. Thread-safe.
+ * Rate-limits the audit records of denied requests and logins. At most {@link
+ * #MAX_RECORDS_PER_SECOND} records per second are written for each user. Further refusals are only
+ * counted, and the user's next record carries their number. Thread-safe.
  */
 public final class RefusalLimit {
   private static final int MAX_RECORDS_PER_SECOND = 10;
@@ -14,7 +16,8 @@ public final class RefusalLimit {
   private final InstantSource clock;
 
   /**
-   * Counters by user name. A user has an entry if a request was refused in the current second, or if earlier refusals are not recorded yet.
+   * Counters by user name. A user has an entry if a request was refused in the current second, or
+   * if earlier refusals are not recorded yet.
    */
   @GuardedBy("this")
   private final Map<String, RefusalCount> counts = new HashMap<>();
@@ -34,7 +37,8 @@ public final class RefusalLimit {
   /**
    * Counts a refusal.
    *
-   * @param userName name of a known user. Do not pass names supplied by unauthenticated clients, because each distinct name takes memory.
+   * @param userName name of a known user. Do not pass names supplied by unauthenticated clients,
+   *     because each distinct name takes memory.
    * @return the event count for the record that the caller writes now, including earlier unrecorded
    *     refusals; 0 if the caller must not write a record
    */

@@ -19,9 +19,7 @@ final class ReverseLineReader implements AutoCloseable {
 
   private byte[] bytes = new byte[0];
 
-  /**
-   * Number of bytes at the start of {@link #bytes} that {@link #next} has not returned yet.
-   */
+  /** Number of bytes at the start of {@link #bytes} that {@link #next} has not returned yet. */
   private int unreadBytes;
 
   /**

@@ -4,7 +4,8 @@ package io.nyala.security.audit;
 enum StatementText {
   NONE,
   /**
-   * Records the text without string literals, numbers and comments, because they may contain values that row filters or masks hide.
+   * Records the text without string literals, numbers and comments, because they may contain values
+   * that row filters or masks hide.
    */
   REDACTED,
   FULL;

@@ -11,7 +11,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Reads the key of delegation tokens. Anyone who has this key can log in as any user. Executors can read the key that signs access decisions, so the two keys must differ.
+ * Reads the key of delegation tokens. Anyone who has this key can log in as any user. Executors can
+ * read the key that signs access decisions, so the two keys must differ.
  */
 public final class DelegationKey {
   private DelegationKey() {}

@@ -21,7 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues and checks delegation tokens in Hadoop's format. A job uses a token to log in on behalf of the user who obtained it. The secret of a token is a MAC of the token's identifier. All coordinators share the MAC key, so they need not store the secrets. The shared {@link Register} records which tokens are valid and until when. Thread-safe.
+ * Issues and checks delegation tokens in Hadoop's format. A job uses a token to log in on behalf of
+ * the user who obtained it. The secret of a token is a MAC of the token's identifier. All
+ * coordinators share the MAC key, so they need not store the secrets. The shared {@link Register}
+ * records which tokens are valid and until when. Thread-safe.
  */
 public final class DelegationTokens {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationTokens.class);

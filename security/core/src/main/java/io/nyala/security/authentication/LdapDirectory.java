@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks names and passwords with an LDAP directory. A check searches for the user's entry and binds as that entry. If the configuration requires membership in a group, the check also looks up the user's groups. Each check uses its own
- * connection, so that no bind is reused. Thread-safe.
+ * Checks names and passwords with an LDAP directory. A check searches for the user's entry and
+ * binds as that entry. If the configuration requires membership in a group, the check also looks up
+ * the user's groups. Each check uses its own connection, so that no bind is reused. Thread-safe.
  */
 public final class LdapDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(LdapDirectory.class);

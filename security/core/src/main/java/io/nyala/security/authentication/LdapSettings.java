@@ -27,14 +27,16 @@ final class LdapSettings {
 
   static void check(SiteConfiguration configuration) {
     if (urls(configuration).isEmpty()) {
-      throw invalidConfigurationError(LdapKeys.URLS, "is empty, but logins by password are enabled.");
+      throw invalidConfigurationError(
+          LdapKeys.URLS, "is empty, but logins by password are enabled.");
     }
     if (configuration.get(LdapKeys.USER_BASE).isEmpty()) {
       throw invalidConfigurationError(LdapKeys.USER_BASE, "is required to find users.");
     }
     if (!configuration.get(LdapKeys.GROUPS_REQUIRED).isBlank()
         && configuration.get(LdapKeys.GROUP_BASE).isEmpty()) {
-      throw invalidConfigurationError(LdapKeys.GROUP_BASE, "is required to check the groups of users.");
+      throw invalidConfigurationError(
+          LdapKeys.GROUP_BASE, "is required to check the groups of users.");
     }
     if (configuration.get(LdapKeys.BIND_NAME).isEmpty()
         != configuration.get(LdapKeys.BIND_PASSWORD_FILE).isEmpty()) {
@@ -68,11 +70,13 @@ final class LdapSettings {
       try {
         LDAPURL url = new LDAPURL(text);
         if (!url.getScheme().equals("ldaps") && !Loopback.isLoopbackHost(url.getHost())) {
-          throw invalidConfigurationError(LdapKeys.URLS, text + " would send passwords unencrypted. Use ldaps.");
+          throw invalidConfigurationError(
+              LdapKeys.URLS, text + " would send passwords unencrypted. Use ldaps.");
         }
         urls.add(url);
       } catch (LDAPException e) {
-        throw invalidConfigurationError(LdapKeys.URLS, text + " is not a valid LDAP URL: " + e.getMessage());
+        throw invalidConfigurationError(
+            LdapKeys.URLS, text + " is not a valid LDAP URL: " + e.getMessage());
       }
     }
     return urls;
@@ -95,7 +99,8 @@ final class LdapSettings {
       context.init(null, trust.getTrustManagers(), null);
       return context.getSocketFactory();
     } catch (IOException | GeneralSecurityException e) {
-      throw invalidConfigurationError(LdapKeys.TRUST_STORE, file + " cannot be read: " + e.getMessage());
+      throw invalidConfigurationError(
+          LdapKeys.TRUST_STORE, file + " cannot be read: " + e.getMessage());
     }
   }
 

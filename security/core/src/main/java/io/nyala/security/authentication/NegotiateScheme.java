@@ -12,8 +12,9 @@ import org.ietf.jgss.GSSException;
  * Authenticates Kerberos clients by the HTTP scheme {@code Negotiate} (SPNEGO).
  *
  * <p>Hive's driver requests a ticket for the service's own principal, while browsers and curl
- * request one for {@code HTTP/host}. This class therefore has one {@link SpnegoAcceptor} per principal and tries each of them. Hive's driver also sends a
- * colon before the token, and sends the Kerberos token without SPNEGO.
+ * request one for {@code HTTP/host}. This class therefore has one {@link SpnegoAcceptor} per
+ * principal and tries each of them. Hive's driver also sends a colon before the token, and sends
+ * the Kerberos token without SPNEGO.
  */
 public final class NegotiateScheme implements HttpScheme {
   private final List<SpnegoAcceptor> acceptors;

@@ -12,9 +12,7 @@ import org.apache.hadoop.security.token.delegation.AbstractDelegationTokenIdenti
  * user who obtained the token, and the times of issue and final expiry.
  */
 final class TokenIdentifier extends AbstractDelegationTokenIdentifier {
-  /**
-   * The token kind by which Hive's JDBC drivers recognize a delegation token.
-   */
+  /** The token kind by which Hive's JDBC drivers recognize a delegation token. */
   static final Text KIND = new Text("HIVE_DELEGATION_TOKEN");
 
   /** Creates an empty identifier, which is then read from a stream. */

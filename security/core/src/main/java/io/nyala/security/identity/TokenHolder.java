@@ -1,9 +1,9 @@
 package io.nyala.security.identity;
 
 /**
- * Identifies the two users of a delegation token: the user that the token authenticates, and the user who
- * obtained the token. They differ only if the token was obtained by impersonation. The text form is
- * the user's name, or {@code alice via oozie}, as Hadoop writes it.
+ * Identifies the two users of a delegation token: the user that the token authenticates, and the
+ * user who obtained the token. They differ only if the token was obtained by impersonation. The
+ * text form is the user's name, or {@code alice via oozie}, as Hadoop writes it.
  *
  * @param realUser the user who obtained the token
  */

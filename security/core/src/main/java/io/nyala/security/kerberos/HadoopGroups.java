@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Returns groups by Hadoop's group mapping ({@code hadoop.security.group.mapping} and {@code
- * hadoop.user.group.static.mapping.overrides}). Hadoop caches them. Unless the cluster configures the cache duration, it is two seconds instead of Hadoop's five minutes, so that a user who leaves a group quickly loses the group's rights.
+ * hadoop.user.group.static.mapping.overrides}). Hadoop caches them. Unless the cluster configures
+ * the cache duration, it is two seconds instead of Hadoop's five minutes, so that a user who leaves
+ * a group quickly loses the group's rights.
  */
 public final class HadoopGroups implements GroupProvider {
   private static final Logger log = LoggerFactory.getLogger(HadoopGroups.class);

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PrincipalMapping {
   /**
-   * Matches one rule at the start of a string. The syntax follows Hadoop's {@code KerberosName} in three details. The slash that ends the replacement can also serve as the slash before the lower-case flag {@code L}. {@code DEFAULT} may be followed by an {@code L}, which has no effect. Patterns may contain spaces.
+   * Matches one rule at the start of a string. The syntax follows Hadoop's {@code KerberosName} in
+   * three details. The slash that ends the replacement can also serve as the slash before the
+   * lower-case flag {@code L}. {@code DEFAULT} may be followed by an {@code L}, which has no
+   * effect. Patterns may contain spaces.
    */
   private static final Pattern RULE =
       Pattern.compile(

@@ -152,7 +152,8 @@ public final class UserIdentities {
   }
 
   /**
-   * Returns the identity with its groups looked up again. The group mapping may answer from its cache.
+   * Returns the identity with its groups looked up again. The group mapping may answer from its
+   * cache.
    *
    * @throws NyalaException AUTHENTICATION_FAILED if the groups cannot be looked up, because the
    *     user's rights are not known then

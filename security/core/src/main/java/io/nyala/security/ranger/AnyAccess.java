@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ranger's engine offers the access type {@code _any} for this check, but respects a denial only
  * if the denial covers every access type. An object would therefore be visible if one policy allows
- * SELECT and another policy denies SELECT. If any policy contains denials, this class makes additional requests to Ranger's engine. At least one specific access type must be allowed, either on the object or
- * on a sample of its contents. The sample objects are derived from the names of tables, columns and functions in the policies.
+ * SELECT and another policy denies SELECT. If any policy contains denials, this class makes
+ * additional requests to Ranger's engine. At least one specific access type must be allowed, either
+ * on the object or on a sample of its contents. The sample objects are derived from the names of
+ * tables, columns and functions in the policies.
  */
 final class AnyAccess {
   /**
@@ -43,9 +45,7 @@ final class AnyAccess {
    */
   private static final String ANY_NAME = "\uE000";
 
-  /**
-   * The map key that is used instead of a name if the name contains wildcards.
-   */
+  /** The map key that is used instead of a name if the name contains wildcards. */
   private static final String PATTERN_KEY = "*";
 
   private static final String SELECT = "select";
@@ -59,8 +59,8 @@ final class AnyAccess {
   private final Set<String> accessTypes;
 
   /**
-   * Samples of the objects that appear in policies, by database. Database names with wildcards are stored under the key
-   * {@link #PATTERN_KEY}.
+   * Samples of the objects that appear in policies, by database. Database names with wildcards are
+   * stored under the key {@link #PATTERN_KEY}.
    */
   private final Map<String, Set<SampleObject>> samplesByDatabase = new HashMap<>();
 
@@ -173,7 +173,8 @@ final class AnyAccess {
   }
 
   /**
-   * Builds a sample name from a pattern by replacing its wildcards with {@link #ANY_NAME}. The name matches this pattern, but is unlikely to match an unrelated pattern.
+   * Builds a sample name from a pattern by replacing its wildcards with {@link #ANY_NAME}. The name
+   * matches this pattern, but is unlikely to match an unrelated pattern.
    */
   private static String sampleName(String name) {
     return name.replace("*", ANY_NAME).replace("?", ANY_NAME);

@@ -21,11 +21,13 @@ import org.apache.ranger.plugin.util.ServiceTags;
 /**
  * Artificial tables with which the policies of a single tag can be evaluated. Ranger's engine
  * evaluates only resources, not tags. Each tag that appears in a policy or in the tag store
- * therefore gets an artificial table that has only this tag. The tables belong to a database whose name is not valid for real databases.
+ * therefore gets an artificial table that has only this tag. The tables belong to a database whose
+ * name is not valid for real databases.
  *
  * @param policyIds ids of the tag-based policies
  * @param names tags that have an artificial table
- * @param patterns tag names with wildcards that appear in policies; they can match tags that have no artificial table
+ * @param patterns tag names with wildcards that appear in policies; they can match tags that have
+ *     no artificial table
  */
 record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern> patterns) {
   private static final String DATABASE = "/tag";
@@ -97,8 +99,8 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
   }
 
   /**
-   * Returns a column of the tag's artificial table. Requests to Ranger's engine use it in place of a
-   * real column that has the tag.
+   * Returns a column of the tag's artificial table. Requests to Ranger's engine use it in place of
+   * a real column that has the tag.
    */
   static ColumnObject probeColumn(String tag, String column) {
     return new ColumnObject(DATABASE, tag, column);
@@ -109,7 +111,8 @@ record ArtificialTagTables(Set<Long> policyIds, Set<String> names, List<Pattern>
   }
 
   /**
-   * Returns whether Ranger's engine cannot evaluate a tag. This is the case if the tag matches a wildcard pattern in a policy but has no artificial table.
+   * Returns whether Ranger's engine cannot evaluate a tag. This is the case if the tag matches a
+   * wildcard pattern in a policy but has no artificial table.
    */
   boolean isUndecidable(String tag) {
     return !hasTable(tag) && patterns.stream().anyMatch(each -> each.matcher(tag).matches());

@@ -38,7 +38,8 @@ record ConfiguredLookups(Set<String> readableTables, GroupProvider groups)
   }
 
   /**
-   * Returns the identity of the user who last edited a policy. Its client address is the dummy 0.0.0.0, so that rights granted to specific client addresses do not apply.
+   * Returns the identity of the user who last edited a policy. Its client address is the dummy
+   * 0.0.0.0, so that rights granted to specific client addresses do not apply.
    */
   @Override
   public Optional<UserIdentity> editor(String name) {

@@ -74,9 +74,7 @@ final class DecisionCache {
     this.dependsOnAddress = dependsOnAddress;
   }
 
-  /**
-   * Wraps {@code engine} in a function that caches its decisions for one user.
-   */
+  /** Wraps {@code engine} in a function that caches its decisions for one user. */
   Function<AccessRequest, Decision> of(
       UserIdentity identity, Function<AccessRequest, Decision> engine) {
     return memoize(
@@ -87,14 +85,16 @@ final class DecisionCache {
   }
 
   /**
-   * Returns the cached row filter and masks of a table, or computes them with {@code engine}. If {@code engine} throws, the failure is not cached.
+   * Returns the cached row filter and masks of a table, or computes them with {@code engine}. If
+   * {@code engine} throws, the failure is not cached.
    */
   View of(UserIdentity identity, TableRead tableRead, Function<TableRead, View> engine) {
     return memoize(views, identity, engine, DecisionCache::cacheWeight).apply(tableRead);
   }
 
   /**
-   * Returns how many cached decisions a table's row filter and masks count as, for the size limit of the cache. Returns 0 if they must not be cached.
+   * Returns how many cached decisions a table's row filter and masks count as, for the size limit
+   * of the cache. Returns 0 if they must not be cached.
    */
   private static int cacheWeight(TableRead tableRead) {
     boolean hasOverlongName =

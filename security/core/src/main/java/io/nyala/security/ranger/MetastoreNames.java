@@ -3,9 +3,10 @@ package io.nyala.security.ranger;
 import io.nyala.spi.security.SecurableObject;
 
 /**
- * Detects names that Ranger and the metastore would interpret differently. The metastore ignores blanks around a name, and reads {@code @catalog#database}
- * as a database of a catalog. Policies would be evaluated for a name that does not exist, while the
- * statement would reach an existing table.
+ * Detects names that Ranger and the metastore would interpret differently. The metastore ignores
+ * blanks around a name, and reads {@code @catalog#database} as a database of a catalog. Policies
+ * would be evaluated for a name that does not exist, while the statement would reach an existing
+ * table.
  */
 final class MetastoreNames {
   private MetastoreNames() {}

@@ -23,8 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines everything that a coordinator needs to enforce policies: the policy download, Ranger's policy engine, the signing of decisions, and the audit log. The settings come from {@code nyala-site.xml}. Open one instance per process and
- * close it last.
+ * Combines everything that a coordinator needs to enforce policies: the policy download, Ranger's
+ * policy engine, the signing of decisions, and the audit log. The settings come from {@code
+ * nyala-site.xml}. Open one instance per process and close it last.
  */
 public final class PolicyEnforcement implements AutoCloseable {
   private final PolicyRefresher refresher;
@@ -125,7 +126,9 @@ public final class PolicyEnforcement implements AutoCloseable {
   }
 
   /**
-   * Returns the policy information for a coordinator's status page. It consists of the policy version and the ids of policies that cannot be evaluated completely. These policies grant nothing, and their restrictions become denials.
+   * Returns the policy information for a coordinator's status page. It consists of the policy
+   * version and the ids of policies that cannot be evaluated completely. These policies grant
+   * nothing, and their restrictions become denials.
    */
   public Map<String, Object> status() {
     List<Long> unevaluableIds =

@@ -57,7 +57,8 @@ final class PolicyEngine {
   private final RangerBasePlugin plugin;
 
   /**
-   * A second instance of Ranger's engine, which has only the policies that {@link SystemDatabasePolicies} selects.
+   * A second instance of Ranger's engine, which has only the policies that {@link
+   * SystemDatabasePolicies} selects.
    */
   private final RangerBasePlugin systemPlugin;
 
@@ -99,7 +100,8 @@ final class PolicyEngine {
   }
 
   /**
-   * Creates an engine. Takes ownership of {@code policySet} and modifies its policies in place; see {@link PolicyHardening}.
+   * Creates an engine. Takes ownership of {@code policySet} and modifies its policies in place; see
+   * {@link PolicyHardening}.
    *
    * @throws PolicyRejectedException if these policies cannot be enforced completely
    */
@@ -254,7 +256,8 @@ final class PolicyEngine {
   }
 
   /**
-   * Returns the artificial tables that stand in for tags in requests to Ranger's engine; empty if there are no tag-based policies.
+   * Returns the artificial tables that stand in for tags in requests to Ranger's engine; empty if
+   * there are no tag-based policies.
    */
   Optional<ArtificialTagTables> tagTables() {
     return tagTables;
@@ -316,7 +319,8 @@ final class PolicyEngine {
   }
 
   /**
-   * Returns a function that decides requests of one user. Reuse the function for many requests, for example to filter a list of tables.
+   * Returns a function that decides requests of one user. Reuse the function for many requests, for
+   * example to filter a list of tables.
    */
   Function<AccessRequest, Decision> decisionsFor(UserIdentity identity) {
     Function<AccessRequest, Decision> evaluator = request -> decide(identity, request);
@@ -404,7 +408,9 @@ final class PolicyEngine {
   }
 
   /**
-   * Returns the active roles that the user still has, and the roles that contain them. If there are none, returns {@link #NO_ROLE}, because Ranger interprets an empty set as all of the user's roles.
+   * Returns the active roles that the user still has, and the roles that contain them. If there are
+   * none, returns {@link #NO_ROLE}, because Ranger interprets an empty set as all of the user's
+   * roles.
    */
   private Set<String> activeRoles(UserIdentity identity) {
     Set<String> active = new HashSet<>(identity.activeRoles());
@@ -437,7 +443,8 @@ final class PolicyEngine {
   }
 
   /**
-   * Replaces the macros in a row filter or mask by the user's values. Returns empty if a macro cannot be evaluated.
+   * Replaces the macros in a row filter or mask by the user's values. Returns empty if a macro
+   * cannot be evaluated.
    */
   Optional<String> expandMacros(UserIdentity identity, String text) {
     if (!PolicyMacros.containsMacro(text)) {

@@ -40,8 +40,9 @@ import org.apache.ranger.plugin.util.ServiceTags;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers questions such as "may this user read that table?" under draft policies or under an earlier version of the policies. The decisions equal those that coordinators
- * would make with these policies. The caller closes the inquiry after the last question.
+ * Answers questions such as "may this user read that table?" under draft policies or under an
+ * earlier version of the policies. The decisions equal those that coordinators would make with
+ * these policies. The caller closes the inquiry after the last question.
  */
 public final class PolicyInquiry implements AutoCloseable {
   private static final String DENIED = "denied";
@@ -60,7 +61,8 @@ public final class PolicyInquiry implements AutoCloseable {
    *
    * @param policySet policies; the inquiry takes ownership of them
    * @param time time for which validity schedules are evaluated
-   * @throws IllegalArgumentException if these policies cannot be enforced; coordinators would deny all access under them
+   * @throws IllegalArgumentException if these policies cannot be enforced; coordinators would deny
+   *     all access under them
    */
   public static PolicyInquiry of(PolicySet policySet, Instant time) {
     Set<RangerRole> roles = new HashSet<>();
@@ -196,7 +198,8 @@ public final class PolicyInquiry implements AutoCloseable {
   /**
    * A user, group or role to which policies grant or deny access.
    *
-   * @param effect {@code allowed}, {@code denied}, or {@code conditional} if the result depends on more than the name, for example on a policy condition
+   * @param effect {@code allowed}, {@code denied}, or {@code conditional} if the result depends on
+   *     more than the name, for example on a policy condition
    * @param policyId the policy that decides, -1 if Ranger's engine does not report it
    * @param rowFilter condition for the visible rows of a table; null for all rows
    * @param masks expressions that replace columns of a table, by column name
@@ -210,7 +213,8 @@ public final class PolicyInquiry implements AutoCloseable {
 
   /**
    * Returns all users, groups and roles that appear in policies for an access type on an object.
-   * For a table, masks are reported only for the columns that a policy or tag lists by name. To find a mask that matches a column through a wildcard, pass that column as the object.
+   * For a table, masks are reported only for the columns that a policy or tag lists by name. To
+   * find a mask that matches a column through a wildcard, pass that column as the object.
    *
    * @param groups returns the groups of a user
    */
@@ -266,7 +270,8 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns the columns whose masks are reported for an object. For a column, this is the column itself. For a table, these are the columns that a mask policy or a tag lists by name.
+   * Returns the columns whose masks are reported for an object. For a column, this is the column
+   * itself. For a table, these are the columns that a mask policy or a tag lists by name.
    */
   private List<String> columns(SecurableObject object) {
     if (object instanceof ColumnObject column) {
@@ -332,7 +337,9 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns the ids of the policies that cover both the object and the user. A policy covers the user by name, through a group or role, or by applying to everybody. Includes the policies of the object's tags.
+   * Returns the ids of the policies that cover both the object and the user. A policy covers the
+   * user by name, through a group or role, or by applying to everybody. Includes the policies of
+   * the object's tags.
    */
   public List<Long> findPoliciesNaming(String user, Set<String> groups, SecurableObject object) {
     UserIdentity identity = new UserIdentity(user, user, groups, "");

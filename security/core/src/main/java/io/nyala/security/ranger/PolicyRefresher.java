@@ -22,7 +22,9 @@ import org.slf4j.LoggerFactory;
  * thread of its own.
  *
  * <p>After a failed poll the last policies stay in force, unless they were last confirmed longer
- * ago than {@code maxStaleness}. The time of the last confirmation survives restarts. No policies are in force, and all access is denied, until the first policies are loaded and whenever the downloaded policies cannot be enforced.
+ * ago than {@code maxStaleness}. The time of the last confirmation survives restarts. No policies
+ * are in force, and all access is denied, until the first policies are loaded and whenever the
+ * downloaded policies cannot be enforced.
  */
 final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PolicyRefresher.class);

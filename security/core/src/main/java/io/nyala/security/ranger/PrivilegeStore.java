@@ -18,10 +18,10 @@ import org.apache.ranger.plugin.util.GrantRevokeRequest;
 import org.apache.ranger.plugin.util.GrantRevokeRoleRequest;
 
 /**
- * Reads and changes privileges and roles for SQL statements such as GRANT, REVOKE and SHOW GRANT. Changes, and lookups
- * about other users, are sent to the policy admin on behalf of the user; the policy admin decides
- * whether the user may do this. Grants are listed from the policies in force on this coordinator.
- * Thread-safe.
+ * Reads and changes privileges and roles for SQL statements such as GRANT, REVOKE and SHOW GRANT.
+ * Changes, and lookups about other users, are sent to the policy admin on behalf of the user; the
+ * policy admin decides whether the user may do this. Grants are listed from the policies in force
+ * on this coordinator. Thread-safe.
  */
 public final class PrivilegeStore {
   private static final String ROLES_PATH = "/service/public/v2/api/roles";
@@ -95,7 +95,10 @@ public final class PrivilegeStore {
     return names;
   }
 
-  /** Returns whether the user is an administrator of the policy admin. Administrators may see all roles and privileges. */
+  /**
+   * Returns whether the user is an administrator of the policy admin. Administrators may see all
+   * roles and privileges.
+   */
   public boolean isAdministrator(UserIdentity actingUser) {
     try {
       roles(actingUser);
@@ -227,8 +230,8 @@ public final class PrivilegeStore {
   }
 
   /**
-   * Returns the roles of which a grantee is a direct member. The caller must first check that the user
-   * may see them.
+   * Returns the roles of which a grantee is a direct member. The caller must first check that the
+   * user may see them.
    */
   public Set<String> directRolesOf(Grantee grantee) {
     Set<String> names = new HashSet<>();

@@ -40,7 +40,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link AccessControl} with Ranger's engine. Access is denied unless the engine clearly allows it. In particular, access is denied if there are no policies yet, if the engine returns no result or throws, if a name contains unsafe characters, or if a policy depends on the client's address and the address is unknown.
+ * Implements {@link AccessControl} with Ranger's engine. Access is denied unless the engine clearly
+ * allows it. In particular, access is denied if there are no policies yet, if the engine returns no
+ * result or throws, if a name contains unsafe characters, or if a policy depends on the client's
+ * address and the address is unknown.
  *
  * <p>{@code SELECT} on a table means the whole table. A user who may read only some columns passes
  * the checks for {@code ANY} on the table and for {@code SELECT} on those columns.

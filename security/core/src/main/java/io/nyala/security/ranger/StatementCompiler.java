@@ -4,8 +4,8 @@ import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.UserIdentity;
 
 /**
- * Compiles statements under draft or past policies, to find out whether the statements would be allowed and which filters and masks would apply. Never
- * runs a statement. Thread-safe.
+ * Compiles statements under draft or past policies, to find out whether the statements would be
+ * allowed and which filters and masks would apply. Never runs a statement. Thread-safe.
  */
 @FunctionalInterface
 public interface StatementCompiler {

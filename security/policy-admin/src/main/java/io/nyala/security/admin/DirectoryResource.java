@@ -34,8 +34,8 @@ import org.apache.ranger.plugin.util.ServiceDefUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST interface for requests that concern several services: the ids and names of services and zones, the
- * policies of a resource, the list of plugins, and maintenance of the store.
+ * REST interface for requests that concern several services: the ids and names of services and
+ * zones, the policies of a resource, the list of plugins, and maintenance of the store.
  */
 @Path("/service/public/v2/api")
 @Produces(MediaType.APPLICATION_JSON)

@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ranger.plugin.model.RangerPluginInfo;
 
 /**
- * REST interface that Ranger plugins and Nyala's coordinators poll for policies, roles, tags and users. Status 304 means that the
- * plugin already has the current version.
+ * REST interface that Ranger plugins and Nyala's coordinators poll for policies, roles, tags and
+ * users. Status 304 means that the plugin already has the current version.
  */
 @Path("/service")
 @Produces(MediaType.APPLICATION_JSON)

@@ -28,8 +28,8 @@ public final class EvaluationResource {
   }
 
   /**
-   * Returns the next request to evaluate statements, and reserves it for this coordinator. Status 204 means that there is
-   * none.
+   * Returns the next request to evaluate statements, and reserves it for this coordinator. Status
+   * 204 means that there is none.
    */
   @POST
   public Response take(@PathParam("service") String service, @Context HttpServletRequest request) {

@@ -55,7 +55,8 @@ public final class InquiryResource {
   private static final int MAX_STATEMENTS = 100;
 
   /**
-   * Maximum number of distinct requests from the audit log that are evaluated under a draft. Evaluating this many takes a few seconds.
+   * Maximum number of distinct requests from the audit log that are evaluated under a draft.
+   * Evaluating this many takes a few seconds.
    */
   private static final int MAX_AUDITED_REQUESTS = 100_000;
 
@@ -110,9 +111,11 @@ public final class InquiryResource {
   /**
    * Questions that are evaluated under the current policies and under a draft.
    *
-   * @param drafts policies of the draft; each replaces the policy with the same id or name, or is added if there is none
+   * @param drafts policies of the draft; each replaces the policy with the same id or name, or is
+   *     added if there is none
    * @param deleted ids of policies that the draft deletes
-   * @param auditDays number of past days for which the requests in the audit log are also evaluated; 0 for none
+   * @param auditDays number of past days for which the requests in the audit log are also
+   *     evaluated; 0 for none
    */
   record Evaluation(
       String service,
@@ -308,7 +311,8 @@ public final class InquiryResource {
   }
 
   /**
-   * A user, group or role that was granted or denied access at the requested time, with the version of the deciding policy at that time.
+   * A user, group or role that was granted or denied access at the requested time, with the version
+   * of the deciding policy at that time.
    */
   record Right(Holder holder, @Nullable RangerPolicy policy) {}
 
@@ -365,7 +369,8 @@ public final class InquiryResource {
   }
 
   /**
-   * One version of a policy in its history. If the action is a deletion, {@code policy} is the last version before it.
+   * One version of a policy in its history. If the action is a deletion, {@code policy} is the last
+   * version before it.
    */
   record State(
       long version, Revision.Action action, String author, String time, RangerPolicy policy) {
@@ -380,8 +385,7 @@ public final class InquiryResource {
   }
 
   /**
-   * Returns every version of a policy, with its author and time. Works for deleted policies
-   * too.
+   * Returns every version of a policy, with its author and time. Works for deleted policies too.
    */
   @GET
   @Path("/{id:\\d+}/revisions")
@@ -394,12 +398,14 @@ public final class InquiryResource {
    * The explanation of a recorded decision.
    *
    * @param entry the audit record
-   * @param policies the policies that cover the resource and apply to the user directly or through a group or role, in their versions at the time of the decision
+   * @param policies the policies that cover the resource and apply to the user directly or through
+   *     a group or role, in their versions at the time of the decision
    */
   record Explanation(JsonNode entry, List<Answer> answers, List<RangerPolicy> policies) {}
 
   /**
-   * Explains the decision with the given audit id. The evaluation uses the user's current groups, not those at the time of the decision.
+   * Explains the decision with the given audit id. The evaluation uses the user's current groups,
+   * not those at the time of the decision.
    */
   @GET
   @Path("/explain/{audit}")

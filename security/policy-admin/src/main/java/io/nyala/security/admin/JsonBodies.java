@@ -116,7 +116,8 @@ final class JsonBodies implements MessageBodyReader<Object>, MessageBodyWriter<O
   }
 
   /**
-   * Returns a description of the problem. Jackson's own message would contain names of internal Java classes.
+   * Returns a description of the problem. Jackson's own message would contain names of internal
+   * Java classes.
    */
   private static String describeProblem(JsonProcessingException failure) {
     if (!(failure instanceof JsonMappingException mappingError)) {

@@ -38,13 +38,12 @@ public final class OpenApiResource {
   private static final List<Class<? extends Annotation>> HTTP_METHODS =
       List.of(GET.class, POST.class, PUT.class, DELETE.class);
 
-  /**
-   * Matches an optional segment in a JAX-RS path. OpenAPI cannot express optional segments.
-   */
+  /** Matches an optional segment in a JAX-RS path. OpenAPI cannot express optional segments. */
   private static final Pattern OPTIONAL_PATH_PART = Pattern.compile("\\{\\w+:\\((\\w+/)\\)\\?}");
 
   /**
-   * Matches a JAX-RS path parameter with a regular expression. OpenAPI paths must not contain the regular expression.
+   * Matches a JAX-RS path parameter with a regular expression. OpenAPI paths must not contain the
+   * regular expression.
    */
   private static final Pattern PATH_PARAMETER_REGEX = Pattern.compile("\\{(\\w+):[^{}]*}");
 

@@ -57,13 +57,15 @@ public final class PolicyAdminServer implements AutoCloseable {
   private static final long MAX_BODY_BYTES = 16L << 20;
 
   /**
-   * How long a request to evaluate statements waits for a coordinator's answer. Coordinators notice such a request only when they poll for policies, which can be as rarely as once a minute.
+   * How long a request to evaluate statements waits for a coordinator's answer. Coordinators notice
+   * such a request only when they poll for policies, which can be as rarely as once a minute.
    */
   private static final Duration EVALUATION_TIMEOUT = Duration.ofSeconds(75);
 
   /**
-   * A logger of Jersey, which warns about every resource that is registered as an instance. This class raises the logger's level to suppress these warnings. The strong reference prevents the logger, and thereby that
-   * setting, from being garbage-collected.
+   * A logger of Jersey, which warns about every resource that is registered as an instance. This
+   * class raises the logger's level to suppress these warnings. The strong reference prevents the
+   * logger, and thereby that setting, from being garbage-collected.
    */
   private static final Logger JERSEY_PROVIDER_LOG =
       Logger.getLogger("org.glassfish.jersey.internal.inject.Providers");

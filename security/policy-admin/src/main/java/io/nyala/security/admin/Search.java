@@ -15,7 +15,8 @@ record Search(SearchFilter filter, int startIndex, int pageSize) {
   static final String PAGE_PARAMETERS = "sortBy,sortType,startIndex,pageSize";
 
   /**
-   * Query parameters that filter policies, for {@link ReadsParameters}. The parameter for the service name is not included.
+   * Query parameters that filter policies, for {@link ReadsParameters}. The parameter for the
+   * service name is not included.
    */
   static final String POLICY_PARAMETERS =
       "policyName,policyNamePartial,policyType,zoneName,user,group,role,isEnabled,"

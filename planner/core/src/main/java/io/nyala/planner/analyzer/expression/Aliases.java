@@ -9,7 +9,8 @@ import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The column aliases of a SELECT list. Clauses such as ORDER BY and HAVING use them to resolve names.
+ * The column aliases of a SELECT list. Clauses such as ORDER BY and HAVING use them to resolve
+ * names.
  */
 public final class Aliases {
   /** For clauses that cannot refer to aliases. */
@@ -36,9 +37,7 @@ public final class Aliases {
     this.order = order;
   }
 
-  /**
-   * Returns whether an alias is used only if FROM has no column with that name.
-   */
+  /** Returns whether an alias is used only if FROM has no column with that name. */
   boolean isFallback() {
     return order == Order.LAST;
   }

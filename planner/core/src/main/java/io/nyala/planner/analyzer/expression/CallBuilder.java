@@ -119,7 +119,9 @@ public final class CallBuilder {
   }
 
   /**
-   * Describes an argument for overload resolution. The description has the argument's type and, for a constant, its value. For example, the result type of ROUND depends on the value of its scale argument.
+   * Describes an argument for overload resolution. The description has the argument's type and, for
+   * a constant, its value. For example, the result type of ROUND depends on the value of its scale
+   * argument.
    */
   static Expression describeArgument(RexNode node) {
     if (node instanceof RexLiteral literal && !literal.isNull()) {

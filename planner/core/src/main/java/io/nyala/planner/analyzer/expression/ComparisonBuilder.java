@@ -96,7 +96,8 @@ final class ComparisonBuilder {
   }
 
   /**
-   * Converts a constant operand for the comparison with {@code other}; other operands are returned unchanged. Returns empty if no value of {@code other}'s type can equal the constant.
+   * Converts a constant operand for the comparison with {@code other}; other operands are returned
+   * unchanged. Returns empty if no value of {@code other}'s type can equal the constant.
    */
   private Optional<RexNode> convertForComparison(RexNode other, RexNode operand) {
     if (!(operand instanceof RexLiteral literal)
@@ -169,7 +170,8 @@ final class ComparisonBuilder {
   }
 
   /**
-   * If the tested value is a CHAR column and the BETWEEN bound is a string constant, converts the bound to CHAR. Trailing blanks are then ignored.
+   * If the tested value is a CHAR column and the BETWEEN bound is a string constant, converts the
+   * bound to CHAR. Trailing blanks are then ignored.
    */
   private RexNode convertBound(RexNode value, RexNode bound) {
     boolean isCharColumn = CallBuilder.type(value).kind() == TypeKind.CHAR && isColumn(value);
@@ -251,8 +253,9 @@ final class ComparisonBuilder {
   }
 
   /**
-   * Returns the type of the non-literal values if the comparison can use that type. It must be an exact numeric type, and every literal must convert to it without loss. The column then needs no cast, and file
-   * readers can use the comparison to skip data.
+   * Returns the type of the non-literal values if the comparison can use that type. It must be an
+   * exact numeric type, and every literal must convert to it without loss. The column then needs no
+   * cast, and file readers can use the comparison to skip data.
    */
   private Optional<DataType> castFreeComparisonType(List<RexNode> values) {
     DataType type = null;

@@ -41,9 +41,9 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Analyses expressions against the input columns of a {@link Scope}: resolves names, chooses function overloads and adds implicit
- * casts. Each clause has its own instance, which collects in {@link #uses()} the columns on which
- * the expressions depend.
+ * Analyses expressions against the input columns of a {@link Scope}: resolves names, chooses
+ * function overloads and adds implicit casts. Each clause has its own instance, which collects in
+ * {@link #uses()} the columns on which the expressions depend.
  */
 public final class ExpressionAnalyzer {
   private static final Set<String> CURRENT_TIME_FUNCTIONS =
@@ -124,7 +124,8 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Returns a map from field position to the most recent column reference to that field in the SQL text. Error messages use it.
+   * Returns a map from field position to the most recent column reference to that field in the SQL
+   * text. Error messages use it.
    */
   public Map<Integer, SqlExpression.ColumnName> named() {
     return columnNamesByField;
@@ -321,7 +322,9 @@ public final class ExpressionAnalyzer {
   /**
    * Resolves a column name that has no struct fields after it.
    *
-   * @param isUnqualified whether the text gives the column without a relation. If so, the stored text of a new view gets the relation's name as a qualifier, because a column of the same name may later be added to another relation.
+   * @param isUnqualified whether the text gives the column without a relation. If so, the stored
+   *     text of a new view gets the relation's name as a qualifier, because a column of the same
+   *     name may later be added to another relation.
    */
   private RexNode plainColumn(SqlExpression.ColumnName name, boolean isUnqualified) {
     if (groupsBySets() && name.parts().equals(List.of("grouping__id"))) {

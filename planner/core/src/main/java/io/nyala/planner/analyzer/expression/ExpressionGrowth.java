@@ -16,12 +16,14 @@ final class ExpressionGrowth {
   private static final long ALWAYS_ACCEPTED_NODES = 1_000_000;
 
   /**
-   * Above {@link #ALWAYS_ACCEPTED_NODES}, an expression may have at most this many nodes per node of its syntax tree.
+   * Above {@link #ALWAYS_ACCEPTED_NODES}, an expression may have at most this many nodes per node
+   * of its syntax tree.
    */
   private static final long MAX_GROWTH_FACTOR = 100;
 
   /**
-   * Minimum number of nodes for which the size of an expression is cached. Smaller expressions are counted again each time.
+   * Minimum number of nodes for which the size of an expression is cached. Smaller expressions are
+   * counted again each time.
    */
   private static final long MIN_NODES_TO_CACHE_SIZE = 16;
 
@@ -29,7 +31,8 @@ final class ExpressionGrowth {
   private long sourceNodeCount;
 
   /**
-   * Checks the size of a translated expression, and returns the expression unchanged. Call it once for each node of the syntax tree.
+   * Checks the size of a translated expression, and returns the expression unchanged. Call it once
+   * for each node of the syntax tree.
    *
    * @throws NyalaException STATEMENT_TOO_LARGE
    */

@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.apache.calcite.rex.RexLiteral;
 
 /**
- * Converts Calcite's literals to {@link Literal} values, for the types that {@link LiteralConversion} supports.
+ * Converts Calcite's literals to {@link Literal} values, for the types that {@link
+ * LiteralConversion} supports.
  */
 final class LiteralReader {
   private LiteralReader() {}

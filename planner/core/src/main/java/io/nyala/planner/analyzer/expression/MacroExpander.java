@@ -28,9 +28,7 @@ public final class MacroExpander {
 
   private final AnalysisContext environment;
 
-  /**
-   * The macros that are currently being expanded. Used to detect recursion.
-   */
+  /** The macros that are currently being expanded. Used to detect recursion. */
   private final Set<String> enclosingMacros;
 
   public MacroExpander(AnalysisContext environment) {
@@ -43,7 +41,8 @@ public final class MacroExpander {
   }
 
   /**
-   * Returns the macro that a call refers to. Views and policies cannot refer to macros, because a macro in the querying user's session must not change their meaning.
+   * Returns the macro that a call refers to. Views and policies cannot refer to macros, because a
+   * macro in the querying user's session must not change their meaning.
    */
   Optional<Macro> find(SqlExpression.Call call) {
     if (environment.rights() != ReadRights.USER) {

@@ -224,7 +224,9 @@ final class SubqueryAnalyzer {
   /**
    * Analyses both sides of a comparison with a subquery.
    *
-   * @param isEquality whether the comparison is an equality. If so, a subquery row is removed if its string cannot be converted to the common type. Such a string equals no value and must not be treated as NULL.
+   * @param isEquality whether the comparison is an equality. If so, a subquery row is removed if
+   *     its string cannot be converted to the common type. Such a string equals no value and must
+   *     not be treated as NULL.
    */
   private ComparisonSides analyzeSides(
       List<SqlExpression> values, Query query, boolean isEquality, Location location) {

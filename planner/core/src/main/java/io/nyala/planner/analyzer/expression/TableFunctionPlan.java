@@ -37,17 +37,11 @@ record TableFunctionPlan(
      * The output columns are the unnested elements, which follow the input expressions in the row.
      */
     ELEMENTS,
-    /**
-     * The unnested elements are structs, and the output columns are their fields.
-     */
+    /** The unnested elements are structs, and the output columns are their fields. */
     FIELDS,
-    /**
-     * The array is not unnested. Each of its elements becomes one output column.
-     */
+    /** The array is not unnested. Each of its elements becomes one output column. */
     ARRAY_POSITIONS,
-    /**
-     * The output columns are the input expressions that follow the array.
-     */
+    /** The output columns are the input expressions that follow the array. */
     INPUT_EXPRESSIONS
   }
 

@@ -110,8 +110,10 @@ final class UserFunctionAnalyzer {
   }
 
   /**
-   * Builds the call of an aggregate function. The user-defined function is evaluated before the aggregation, with one value per input row. It returns the group's result for one row of each group and NULL for the other rows. The aggregation then picks that non-NULL value. For a
-   * group without rows, the function's class determines the result.
+   * Builds the call of an aggregate function. The user-defined function is evaluated before the
+   * aggregation, with one value per input row. It returns the group's result for one row of each
+   * group and NULL for the other rows. The aggregation then picks that non-NULL value. For a group
+   * without rows, the function's class determines the result.
    */
   RexNode buildAggregateCall(
       UserFunction function,

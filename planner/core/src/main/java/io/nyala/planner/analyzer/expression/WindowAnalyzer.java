@@ -411,7 +411,8 @@ public final class WindowAnalyzer {
   }
 
   /**
-   * Returns the type of the distance between two sort keys of a type. The distance is measured in days for dates and in seconds for timestamps, as in Hive's {@code ValueBoundaryScanner}.
+   * Returns the type of the distance between two sort keys of a type. The distance is measured in
+   * days for dates and in seconds for timestamps, as in Hive's {@code ValueBoundaryScanner}.
    */
   private static Optional<DataType> distanceType(DataType key) {
     if (key.isInteger()

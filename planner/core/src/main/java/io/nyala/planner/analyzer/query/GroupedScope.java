@@ -32,7 +32,10 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns that are available after GROUP BY: the keys, then the results of the aggregate calls. Expressions are first analysed against the ungrouped input. {@link #rewrite} then replaces their keys and aggregate calls by references to these columns, and throws an error for any other column.
+ * The columns that are available after GROUP BY: the keys, then the results of the aggregate calls.
+ * Expressions are first analysed against the ungrouped input. {@link #rewrite} then replaces their
+ * keys and aggregate calls by references to these columns, and throws an error for any other
+ * column.
  *
  * <pre>
  *   Aggregate(keys, calls)
@@ -52,8 +55,10 @@ final class GroupedScope {
   private final String origin;
 
   /**
-   * @param ungroupedScope the input columns before grouping, against which the expressions were analysed
-   * @param columnNames the column references in the SQL text, by field position; used in error messages
+   * @param ungroupedScope the input columns before grouping, against which the expressions were
+   *     analysed
+   * @param columnNames the column references in the SQL text, by field position; used in error
+   *     messages
    * @param origin the view or policy that is being analysed; see {@link AnalysisContext#origin}
    */
   GroupedScope(
@@ -81,9 +86,7 @@ final class GroupedScope {
     this.groupedScope = new Scope(buildAggregate(), List.of(), ungroupedScope.outer());
   }
 
-  /**
-   * Returns the scope of the columns after grouping. Clauses that are evaluated later use it.
-   */
+  /** Returns the scope of the columns after grouping. Clauses that are evaluated later use it. */
   Scope scope() {
     return groupedScope;
   }
@@ -130,9 +133,10 @@ final class GroupedScope {
   }
 
   /**
-   * Copies each input row once per grouping set. An output row has the keys, the set's id and {@code columns}.
-   * User-defined aggregate functions need the rows of each set separately. Their calls are
-   * therefore computed after the rows are copied, while their arguments are computed before.
+   * Copies each input row once per grouping set. An output row has the keys, the set's id and
+   * {@code columns}. User-defined aggregate functions need the rows of each set separately. Their
+   * calls are therefore computed after the rows are copied, while their arguments are computed
+   * before.
    */
   private RelNode expandGroupingSets(GroupingExpansion expansion, List<RexNode> columns) {
     List<RexNode> columnsBeforeCopy = new ArrayList<>(columns.subList(0, keyPositions.size()));
@@ -185,7 +189,8 @@ final class GroupedScope {
   }
 
   /**
-   * Rewrites an expression that refers to the ungrouped input, so that it refers to the columns after grouping.
+   * Rewrites an expression that refers to the ungrouped input, so that it refers to the columns
+   * after grouping.
    */
   RexNode rewrite(RexNode node) {
     return node.accept(new Rewriter());

@@ -136,7 +136,10 @@ final class GroupingExpansion {
     return LogicalValues.create(input.getCluster(), type.build(), rows.build());
   }
 
-  /** Ensures that the grand total row, which belongs to the empty grouping set, is returned even if the input has no rows. */
+  /**
+   * Ensures that the grand total row, which belongs to the empty grouping set, is returned even if
+   * the input has no rows.
+   */
   RelNode withGrandTotal(RelNode grouped) {
     if (sets.stream().noneMatch(List::isEmpty)) {
       return grouped;
@@ -203,7 +206,8 @@ final class GroupingExpansion {
   }
 
   /**
-   * Builds the value of a GROUPING call. It has one bit for each key in {@code positions}, with the first key in the highest bit.
+   * Builds the value of a GROUPING call. It has one bit for each key in {@code positions}, with the
+   * first key in the highest bit.
    */
   RexNode grouping(HiveRexBuilder builder, RexNode id, List<Integer> positions) {
     List<RexNode> operands = new ArrayList<>();

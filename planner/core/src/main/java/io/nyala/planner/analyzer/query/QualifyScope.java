@@ -13,8 +13,8 @@ import org.apache.calcite.rex.RexOver;
 import org.apache.calcite.rex.RexShuttle;
 
 /**
- * Plans the QUALIFY clause of a query block. Window functions are computed before the filter, because they
- * also read the rows that QUALIFY removes.
+ * Plans the QUALIFY clause of a query block. Window functions are computed before the filter,
+ * because they also read the rows that QUALIFY removes.
  *
  * <pre>
  *   Filter(qualify over the columns)

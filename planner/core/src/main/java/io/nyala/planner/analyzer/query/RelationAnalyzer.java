@@ -36,7 +36,8 @@ import org.apache.calcite.rex.RexUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Analyses the relations in FROM and combines their columns into one row type. The expressions of the query block can refer to these columns.
+ * Analyses the relations in FROM and combines their columns into one row type. The expressions of
+ * the query block can refer to these columns.
  */
 public final class RelationAnalyzer {
   private final AnalysisContext environment;

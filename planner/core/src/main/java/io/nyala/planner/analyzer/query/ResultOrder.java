@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * The order and the distribution of a query's rows: ORDER BY, or DISTRIBUTE BY and SORT BY, and
- * LIMIT. With a LIMIT, SORT BY means the same as ORDER BY: each task returns its first rows, and these rows are sorted again globally by the same keys.
+ * LIMIT. With a LIMIT, SORT BY means the same as ORDER BY: each task returns its first rows, and
+ * these rows are sorted again globally by the same keys.
  *
  * @param sortBy keys of ORDER BY or SORT BY
  * @param distributeBy keys of DISTRIBUTE BY

@@ -55,8 +55,9 @@ import org.jspecify.annotations.Nullable;
  *   FROM → WHERE → GROUP BY → HAVING → windows → QUALIFY → SELECT → DISTINCT → ORDER BY → LIMIT
  * </pre>
  *
- * The expressions of all clauses after WHERE are first analysed against the ungrouped input. If the block has a GROUP
- * BY or aggregates, {@link GroupedScope} then rewrites them to refer to the columns after grouping.
+ * The expressions of all clauses after WHERE are first analysed against the ungrouped input. If the
+ * block has a GROUP BY or aggregates, {@link GroupedScope} then rewrites them to refer to the
+ * columns after grouping.
  */
 final class SelectAnalyzer {
   private final AnalysisContext environment;

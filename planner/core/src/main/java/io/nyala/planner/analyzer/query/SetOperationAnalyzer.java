@@ -104,7 +104,8 @@ final class SetOperationAnalyzer {
   }
 
   /**
-   * Returns whether the rows of an input are known to be distinct. This is the case if the input is a GROUP BY or DISTINCT and outputs all of its keys.
+   * Returns whether the rows of an input are known to be distinct. This is the case if the input is
+   * a GROUP BY or DISTINCT and outputs all of its keys.
    */
   private static boolean isDistinct(RelNode input) {
     Set<Integer> columns = new HashSet<>();

@@ -85,7 +85,8 @@ final class ValuesAnalyzer {
   }
 
   /**
-   * Returns a Values node if all values are literals. Otherwise returns a union of one-row projections.
+   * Returns a Values node if all values are literals. Otherwise returns a union of one-row
+   * projections.
    */
   private RelNode buildRelation(List<List<RexNode>> rows, List<DataType> types, RelNode oneRow) {
     boolean areAllLiterals =

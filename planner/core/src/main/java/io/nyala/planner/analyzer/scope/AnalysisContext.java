@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context in which a query is analysed: the services, the rights with which it reads, and the
- * common tables (the named queries of WITH clauses) that it can refer to. Immutable, except for its {@link TextCounters} and the state of its {@link CommonTables}.
+ * common tables (the named queries of WITH clauses) that it can refer to. Immutable, except for its
+ * {@link TextCounters} and the state of its {@link CommonTables}.
  */
 public final class AnalysisContext {
   private final Services services;
@@ -32,8 +33,8 @@ public final class AnalysisContext {
   private static final int MAX_QUERIES = 20_000;
 
   /**
-   * Limit on the expression nodes that macro calls add to one SQL text. The product of this limit and the
-   * size of a macro's body still fits an int.
+   * Limit on the expression nodes that macro calls add to one SQL text. The product of this limit
+   * and the size of a macro's body still fits an int.
    */
   private static final int MAX_MACRO_NODES = 200_000;
 
@@ -50,9 +51,7 @@ public final class AnalysisContext {
   private final int viewDepth;
   private final @Nullable TextReplacements replacements;
 
-  /**
-   * The user who last edited the row filter or mask that is being analysed.
-   */
+  /** The user who last edited the row filter or mask that is being analysed. */
   private final String editor;
 
   private final String origin;
@@ -142,8 +141,8 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns the analysis context for the query of a view: the view's own database, and no common tables
-   * from outside the view.
+   * Returns the analysis context for the query of a view: the view's own database, and no common
+   * tables from outside the view.
    */
   public AnalysisContext forView(TableName view) {
     ReadRights viewRights = rights == ReadRights.USER ? ReadRights.VIEW : rights;
@@ -207,7 +206,8 @@ public final class AnalysisContext {
   }
 
   /**
-   * Returns a copy of this context that collects replacements for the statement's SQL text. No replacements are collected inside the views and policies that the statement reads.
+   * Returns a copy of this context that collects replacements for the statement's SQL text. No
+   * replacements are collected inside the views and policies that the statement reads.
    */
   public AnalysisContext recording(TextReplacements newReplacements) {
     return new AnalysisContext(
@@ -238,7 +238,8 @@ public final class AnalysisContext {
   }
 
   /**
-   * Records a subquery that replaces a table reference in the statement's text, to show the table's row filter and masks. Does nothing unless the text is being rewritten for that purpose.
+   * Records a subquery that replaces a table reference in the statement's text, to show the table's
+   * row filter and masks. Does nothing unless the text is being rewritten for that purpose.
    */
   public void showPolicy(Location location, Supplier<Optional<String>> text) {
     if (replacements != null && replacements.purpose() == TextReplacements.Purpose.POLICIES) {
@@ -261,7 +262,8 @@ public final class AnalysisContext {
 
   /**
    * Returns a setting of the session that changes the meaning of SQL text. Settings apply only to
-   * the text that the user sends. Views and policies give the same rows in every session, so their SQL ignores session settings. The query of CREATE VIEW ignores them too.
+   * the text that the user sends. Views and policies give the same rows in every session, so their
+   * SQL ignores session settings. The query of CREATE VIEW ignores them too.
    *
    * @param defaultValue the value that applies if the setting is ignored or not set
    */
@@ -299,7 +301,10 @@ public final class AnalysisContext {
     return editor;
   }
 
-  /** Returns the outermost view or policy that contains the SQL text being analysed, in the format of {@link TextOrigin}. */
+  /**
+   * Returns the outermost view or policy that contains the SQL text being analysed, in the format
+   * of {@link TextOrigin}.
+   */
   public String origin() {
     return origin;
   }

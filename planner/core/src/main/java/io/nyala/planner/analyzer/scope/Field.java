@@ -39,9 +39,7 @@ public record Field(
     QUALIFIED
   }
 
-  /**
-   * Creates a field that is included in the expansion of {@code *}.
-   */
+  /** Creates a field that is included in the expansion of {@code *}. */
   public Field(
       String qualifier,
       Optional<String> database,
@@ -53,9 +51,7 @@ public record Field(
     this(qualifier, database, name, type, index, reference, uses, Listing.LISTED);
   }
 
-  /**
-   * Returns a copy of the field whose position is increased by {@code offset}.
-   */
+  /** Returns a copy of the field whose position is increased by {@code offset}. */
   public Field shifted(int offset) {
     return new Field(
         qualifier,

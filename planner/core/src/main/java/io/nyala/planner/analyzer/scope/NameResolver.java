@@ -27,8 +27,8 @@ public final class NameResolver {
    * Returns the field that a name refers to, and records the reference.
    *
    * @throws NyalaException INVALID_COLUMN or INVALID_COLUMN_REFERENCE if there is no such column,
-   *     SEMANTIC_ERROR if several fields have the name, ACCESS_DENIED if the user is not permitted to learn
-   *     whether the column exists, NOT_SUPPORTED if its type cannot be read
+   *     SEMANTIC_ERROR if several fields have the name, ACCESS_DENIED if the user is not permitted
+   *     to learn whether the column exists, NOT_SUPPORTED if its type cannot be read
    */
   public Resolved resolve(ColumnName name, Scope scope) {
     Resolved resolved = find(name, scope);

@@ -16,7 +16,9 @@ import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input columns that the expressions of one query block can refer to, with a link to the scope of the enclosing block. A name that is not found here is looked up in the enclosing blocks, and then becomes a correlated reference.
+ * The input columns that the expressions of one query block can refer to, with a link to the scope
+ * of the enclosing block. A name that is not found here is looked up in the enclosing blocks, and
+ * then becomes a correlated reference.
  */
 public final class Scope {
   private final RelNode rel;
@@ -33,7 +35,8 @@ public final class Scope {
   }
 
   /**
-   * Returns a copy of this scope that uses the correlation variable of {@code other}. Both scopes must have the same fields.
+   * Returns a copy of this scope that uses the correlation variable of {@code other}. Both scopes
+   * must have the same fields.
    */
   public Scope withCorrelationOf(Scope other) {
     Scope continued = new Scope(rel, fields, outer);
@@ -73,15 +76,15 @@ public final class Scope {
     return RelClusters.rexBuilder(rel.getCluster());
   }
 
-  /**
-   * Returns a reference to a field, for use in this scope's own query block.
-   */
+  /** Returns a reference to a field, for use in this scope's own query block. */
   public RexNode local(Field field) {
     return rexBuilder().makeInputRef(type(field.index()), field.index());
   }
 
   /**
-   * Returns the type of a column of the row. For an inner join, the type is taken from the join input that has the column. This avoids building the join's row type, which is slow for many columns.
+   * Returns the type of a column of the row. For an inner join, the type is taken from the join
+   * input that has the column. This avoids building the join's row type, which is slow for many
+   * columns.
    */
   private RelDataType type(int index) {
     RelNode owner = rel;
@@ -94,15 +97,14 @@ public final class Scope {
     return owner.getRowType().getFieldList().get(position).getType();
   }
 
-  /**
-   * Returns a correlated reference to a field, for use in a subquery of this query block.
-   */
+  /** Returns a correlated reference to a field, for use in a subquery of this query block. */
   public RexNode correlated(Field field) {
     return correlatedAt(field.index());
   }
 
   /**
-   * Returns a correlated reference to the field at a position, for use in a subquery of this query block.
+   * Returns a correlated reference to the field at a position, for use in a subquery of this query
+   * block.
    */
   public RexNode correlatedAt(int index) {
     if (correlation == null) {

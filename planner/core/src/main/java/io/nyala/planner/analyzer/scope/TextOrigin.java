@@ -4,7 +4,9 @@ import io.nyala.spi.catalog.TableName;
 import java.util.Optional;
 
 /**
- * Identifies the outermost view or policy whose SQL text contains an expression. Each function call stores its origin. An error of the call can then be redacted, so that it does not reveal the contents of the view or policy.
+ * Identifies the outermost view or policy whose SQL text contains an expression. Each function call
+ * stores its origin. An error of the call can then be redacted, so that it does not reveal the
+ * contents of the view or policy.
  */
 public record TextOrigin(boolean isView, TableName name) {
   /** The origin of expressions in the statement itself. */

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Collects replacements in the text of a statement during its analysis. The replacements serve one of two purposes. They make the stored text of a view independent of the current database and of columns that are added later. Or they show the row filters and masks that apply to the statement's tables.
+ * Collects replacements in the text of a statement during its analysis. The replacements serve one
+ * of two purposes. They make the stored text of a view independent of the current database and of
+ * columns that are added later. Or they show the row filters and masks that apply to the
+ * statement's tables.
  */
 public final class TextReplacements {
   /** The use of the rewritten text. */

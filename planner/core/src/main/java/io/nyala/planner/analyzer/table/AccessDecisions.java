@@ -54,8 +54,8 @@ public final class AccessDecisions {
   }
 
   /**
-   * Copies an earlier decision for use by another query. The policies must not have changed.
-   * The result is not signed.
+   * Copies an earlier decision for use by another query. The policies must not have changed. The
+   * result is not signed.
    */
   public static AccessDecision forNewRun(AccessDecision earlierDecision, QueryConstants query) {
     return new AccessDecision(
@@ -73,8 +73,8 @@ public final class AccessDecisions {
   }
 
   /**
-   * Returns a decision that permits a query to write files to HDFS under the identity of its user. The result
-   * is not signed.
+   * Returns a decision that permits a query to write files to HDFS under the identity of its user.
+   * The result is not signed.
    *
    * @param stagingLocation the only directory into which the query may write
    */

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Analyses the row filter and the masks of one table against that table's columns. They run with the
- * rights of the policy. If a filter or mask cannot be parsed or resolved, access to the table is
- * denied. Its SQL text goes to the log and is never shown to the user.
+ * Analyses the row filter and the masks of one table against that table's columns. They run with
+ * the rights of the policy. If a filter or mask cannot be parsed or resolved, access to the table
+ * is denied. Its SQL text goes to the log and is never shown to the user.
  */
 final class PolicyExpressions {
   private static final Logger log = LoggerFactory.getLogger(PolicyExpressions.class);
@@ -39,7 +39,8 @@ final class PolicyExpressions {
   private final TablePolicy policy;
 
   /**
-   * @param key identifies the table reference within the statement; see {@link AnalysisContext#nextReference}
+   * @param key identifies the table reference within the statement; see {@link
+   *     AnalysisContext#nextReference}
    */
   PolicyExpressions(AnalysisContext environment, TableName table, String key, TablePolicy policy) {
     this.environment = environment;

@@ -111,7 +111,8 @@ final class SampleAnalyzer {
   }
 
   /**
-   * Keeps each row with the given probability. The size of the sample thus depends only on the rows that the user may see.
+   * Keeps each row with the given probability. The size of the sample thus depends only on the rows
+   * that the user may see.
    */
   private AnalyzedQuery sampleByPercent(AnalyzedQuery rows, Sample.Share sample) {
     CallBuilder calls = new CallBuilder(environment);
@@ -159,7 +160,9 @@ final class SampleAnalyzer {
   }
 
   /**
-   * Returns the expressions of ON, or the table's bucket columns if there is no ON. The bucket columns do not appear in the statement's text. They are qualified with the alias here, because the analyzer would try to qualify an unqualified name in the stored text of a view.
+   * Returns the expressions of ON, or the table's bucket columns if there is no ON. The bucket
+   * columns do not appear in the statement's text. They are qualified with the alias here, because
+   * the analyzer would try to qualify an unqualified name in the stored text of a view.
    */
   private static List<SqlExpression> bucketExpressions(
       TableSnapshot table, String alias, Sample.Bucket sample) {

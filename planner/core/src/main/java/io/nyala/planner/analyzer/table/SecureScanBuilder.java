@@ -91,8 +91,10 @@ public final class SecureScanBuilder {
   }
 
   /**
-   * Checks that the virtual columns in the output may be read and exist. No row filter or mask may apply to the user, because virtual columns could bypass them. File names reveal partition and bucket values, and row offsets reveal the lengths of rows.
-   * Row offsets exist only in some file formats.
+   * Checks that the virtual columns in the output may be read and exist. No row filter or mask may
+   * apply to the user, because virtual columns could bypass them. File names reveal partition and
+   * bucket values, and row offsets reveal the lengths of rows. Row offsets exist only in some file
+   * formats.
    */
   private void requireVirtualColumnAccess(TableSnapshot table, Set<String> output) {
     Set<String> stored = table.allColumns().stream().map(Column::name).collect(Collectors.toSet());
@@ -143,7 +145,9 @@ public final class SecureScanBuilder {
   }
 
   /**
-   * Chooses the column to scan if only the number of rows matters, as for COUNT(*). Prefers a partition column, because its value is not read from files. Otherwise chooses the narrowest column.
+   * Chooses the column to scan if only the number of rows matters, as for COUNT(*). Prefers a
+   * partition column, because its value is not read from files. Otherwise chooses the narrowest
+   * column.
    */
   private static Column cheapestColumn(TableSnapshot table) {
     List<Column> partitionColumns =

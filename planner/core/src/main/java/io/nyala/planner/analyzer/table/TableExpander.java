@@ -108,7 +108,9 @@ public final class TableExpander {
   }
 
   /**
-   * Returns the SQL of a subquery that applies the table's row filter and masks, for display in place of the table reference. Returns empty if the policy neither filters the table nor masks a column that the statement reads.
+   * Returns the SQL of a subquery that applies the table's row filter and masks, for display in
+   * place of the table reference. Returns empty if the policy neither filters the table nor masks a
+   * column that the statement reads.
    */
   private Optional<String> filteredAndMaskedQuerySql(
       Relation.TableReference reference, TableSnapshot table, String key) {
@@ -175,8 +177,9 @@ public final class TableExpander {
   }
 
   /**
-   * Checks that a subquery in a row filter or mask is permitted to read a table, either directly or through a view. If it may
-   * not, access to the protected table is denied, and the reason goes to the log.
+   * Checks that a subquery in a row filter or mask is permitted to read a table, either directly or
+   * through a view. If it may not, access to the protected table is denied, and the reason goes to
+   * the log.
    */
   private void requirePolicyMayRead(TableSnapshot table) {
     PolicyLookups lookups = environment.context().accessControl().lookups();
@@ -218,7 +221,8 @@ public final class TableExpander {
   }
 
   /**
-   * Resolves a table name to its full name. Only the user's own statement can refer to temporary tables; views and policies cannot.
+   * Resolves a table name to its full name. Only the user's own statement can refer to temporary
+   * tables; views and policies cannot.
    *
    * @throws NyalaException SEMANTIC_ERROR if a persistent view refers to a temporary table
    */

@@ -32,7 +32,8 @@ import org.apache.calcite.rex.RexUtil;
 /**
  * Analyses FOR SYSTEM_TIME AS OF, FOR SYSTEM_VERSION AS OF and the names of metadata tables. The
  * current policies apply to the rows of an old version. If a column of that version has since been
- * renamed or dropped, policies cannot protect that column. Only users who may read the whole table may then read the version. Metadata tables have the same restriction, because their statistics
+ * renamed or dropped, policies cannot protect that column. Only users who may read the whole table
+ * may then read the version. Metadata tables have the same restriction, because their statistics
  * cover all rows.
  */
 final class TimeTravelAnalyzer {

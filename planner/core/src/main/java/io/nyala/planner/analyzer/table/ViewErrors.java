@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the errors that a user sees if the text of a view cannot be analysed or its rows cannot
- * be computed. Hive's message includes the view's SQL text. A user gets that message only with SELECT on all tables of the view and with the right to see all referenced columns. Other users get only the name of
- * the view, because the error may reveal names, types and constants that are hidden from them.
+ * be computed. Hive's message includes the view's SQL text. A user gets that message only with
+ * SELECT on all tables of the view and with the right to see all referenced columns. Other users
+ * get only the name of the view, because the error may reveal names, types and constants that are
+ * hidden from them.
  */
 public final class ViewErrors {
   private static final Logger log = LoggerFactory.getLogger(ViewErrors.class);
 
-  /**
-   * Error codes whose messages reveal nothing about a view's definition.
-   */
+  /** Error codes whose messages reveal nothing about a view's definition. */
   private static final Set<ErrorCode> SAFE_TO_SHOW =
       EnumSet.of(
           ErrorCode.CANCELED,
@@ -49,7 +49,8 @@ public final class ViewErrors {
           ErrorCode.POLICY_UNAVAILABLE);
 
   /**
-   * Maximum message length in characters. With nested views, each level adds its SQL text to the message until this length is exceeded.
+   * Maximum message length in characters. With nested views, each level adds its SQL text to the
+   * message until this length is exceeded.
    */
   private static final int MAX_MESSAGE_LENGTH = 10_000;
 
@@ -138,8 +139,8 @@ public final class ViewErrors {
 
   /**
    * Returns whether the user may read all stored values that an error inside the view could
-   * contain. The tables of nested views are also checked. The result is false if any table has a row filter or a
-   * mask for the user.
+   * contain. The tables of nested views are also checked. The result is false if any table has a
+   * row filter or a mask for the user.
    */
   private boolean mayReadAllBelow(TableName view) {
     try {
@@ -219,9 +220,7 @@ public final class ViewErrors {
         : Optional.empty();
   }
 
-  /**
-   * Returns the columns of a table whose names occur in a view's definition.
-   */
+  /** Returns the columns of a table whose names occur in a view's definition. */
   private List<ColumnObject> columnsNamedInDefinition(TableName name, NamesInText names) {
     return context.catalog().table(name).stream()
         .flatMap(table -> table.allColumns().stream())

@@ -32,8 +32,9 @@ import org.apache.calcite.rex.RexNode;
 
 /**
  * Expands a view to its query. The query is analysed in the view's own database, and the user needs
- * no privileges on the tables that it reads. The user's row filters and masks on these tables still apply. Row filters and masks on the view itself are applied to the view's result. If a tag-based policy denies access to an
- * underlying column, it also denies access through the view.
+ * no privileges on the tables that it reads. The user's row filters and masks on these tables still
+ * apply. Row filters and masks on the view itself are applied to the view's result. If a tag-based
+ * policy denies access to an underlying column, it also denies access through the view.
  */
 final class ViewExpander {
   private static final int MAX_DEPTH = 32;
@@ -117,7 +118,8 @@ final class ViewExpander {
 
   /**
    * Applies the user's policy to the rows of a view. A view with a row filter or a mask is
-   * protected like a table: its query is optimised separately. A condition is pushed into it only if the condition reads unmasked columns and cannot reveal hidden rows.
+   * protected like a table: its query is optimised separately. A condition is pushed into it only
+   * if the condition reads unmasked columns and cannot reveal hidden rows.
    */
   private RelNode applyViewPolicy(
       TableSnapshot view, String key, RelNode rows, List<Field> fields) {

@@ -24,9 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Converts Hive's AST of ALTER TABLE, ALTER VIEW and ALTER DATABASE to statement records.
- */
+/** Converts Hive's AST of ALTER TABLE, ALTER VIEW and ALTER DATABASE to statement records. */
 final class AlterReader {
   private final TreeReader tree;
   private final QueryReader queries;

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Converts Hive's AST of DDL statements for databases, views and partitions to statement records. {@link TableDefinitionReader} reads
- * CREATE TABLE.
+ * Converts Hive's AST of DDL statements for databases, views and partitions to statement records.
+ * {@link TableDefinitionReader} reads CREATE TABLE.
  */
 final class DefinitionReader {
   private final TreeReader tree;

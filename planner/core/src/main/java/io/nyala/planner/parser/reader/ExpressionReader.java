@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Converts Hive's AST of an expression to a {@link SqlExpression}.
- */
+/** Converts Hive's AST of an expression to a {@link SqlExpression}. */
 final class ExpressionReader {
   private final TreeReader tree;
   private final TypeReader types;
@@ -89,7 +87,8 @@ final class ExpressionReader {
   }
 
   /**
-   * Reads a column name. The result gets the location of the identifier, because the location of the AST node can include enclosing parentheses.
+   * Reads a column name. The result gets the location of the identifier, because the location of
+   * the AST node can include enclosing parentheses.
    */
   private SqlExpression column(ASTNode node, Location location) {
     if (node.child(0).getType() == HiveParser.TOK_DEFAULT_VALUE) {
@@ -276,7 +275,9 @@ final class ExpressionReader {
   }
 
   /**
-   * Returns whether a function node really represents special syntax such as CASE, BETWEEN or IN. The name alone is not enough, because a user can put it in back quotes and call it like an ordinary function. The node must also have the expected children.
+   * Returns whether a function node really represents special syntax such as CASE, BETWEEN or IN.
+   * The name alone is not enough, because a user can put it in back quotes and call it like an
+   * ordinary function. The node must also have the expected children.
    */
   private static boolean isSpecialForm(String name, ASTNode node) {
     int arguments = node.getChildCount() - 1;
@@ -298,8 +299,8 @@ final class ExpressionReader {
   }
 
   /**
-   * Reads CAST … FORMAT. The children are the target type as a numeric token id of Hive's parser, the value, the pattern,
-   * and the length of VARCHAR or CHAR.
+   * Reads CAST … FORMAT. The children are the target type as a numeric token id of Hive's parser,
+   * the value, the pattern, and the length of VARCHAR or CHAR.
    */
   private SqlExpression castFormat(ASTNode node, Location location) {
     String number = node.getChildCount() < 4 ? "" : node.child(1).getText();

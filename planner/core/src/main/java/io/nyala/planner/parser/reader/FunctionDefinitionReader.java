@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Converts Hive's AST of CREATE and DROP FUNCTION, and of CREATE and DROP MACRO, to statement records.
+ * Converts Hive's AST of CREATE and DROP FUNCTION, and of CREATE and DROP MACRO, to statement
+ * records.
  */
 final class FunctionDefinitionReader {
   private FunctionDefinitionReader() {}

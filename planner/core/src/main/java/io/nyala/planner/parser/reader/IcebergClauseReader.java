@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/** Converts Hive's AST of Iceberg clauses to records: PARTITIONED BY SPEC, and the forms of ALTER TABLE that exist only for Iceberg tables. */
+/**
+ * Converts Hive's AST of Iceberg clauses to records: PARTITIONED BY SPEC, and the forms of ALTER
+ * TABLE that exist only for Iceberg tables.
+ */
 final class IcebergClauseReader {
   private final TreeReader tree;
 

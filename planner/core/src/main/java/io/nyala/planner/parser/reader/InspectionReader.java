@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts Hive's AST of SHOW and DESCRIBE to statement records.
- */
+/** Converts Hive's AST of SHOW and DESCRIBE to statement records. */
 final class InspectionReader {
   private final TreeReader tree;
   private final QueryReader queries;
@@ -141,7 +139,8 @@ final class InspectionReader {
   }
 
   /**
-   * Returns the database name of a SHOW statement, which is an identifier directly below the SHOW node.
+   * Returns the database name of a SHOW statement, which is an identifier directly below the SHOW
+   * node.
    */
   private Optional<Identifier> namedDatabase(ASTNode node) {
     return children(node).stream()

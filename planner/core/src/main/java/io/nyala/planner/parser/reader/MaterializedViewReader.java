@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Converts Hive's AST of CREATE, ALTER and DROP MATERIALIZED VIEW to statement records.
- */
+/** Converts Hive's AST of CREATE, ALTER and DROP MATERIALIZED VIEW to statement records. */
 final class MaterializedViewReader {
   private final TreeReader tree;
   private final QueryReader queries;

@@ -14,9 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Converts Hive's AST of PREPARE and EXECUTE to statement records.
- */
+/** Converts Hive's AST of PREPARE and EXECUTE to statement records. */
 final class PreparedReader {
   private PreparedReader() {}
 

@@ -28,9 +28,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts Hive's AST of a query to a {@link Query}. Hive's grammar represents {@code a UNION b ORDER BY …} as a SELECT of
- * TOK_SETCOLREF from a derived table that contains the set operation. This reader restores the
- * original structure.
+ * Converts Hive's AST of a query to a {@link Query}. Hive's grammar represents {@code a UNION b
+ * ORDER BY …} as a SELECT of TOK_SETCOLREF from a derived table that contains the set operation.
+ * This reader restores the original structure.
  */
 final class QueryReader {
   /**
@@ -96,7 +96,10 @@ final class QueryReader {
     return inserts.get(0);
   }
 
-  /** Reads the query of a TOK_QUERY with a single TOK_INSERT. Hive's AST has a TOK_INSERT even for a plain SELECT. The destination in that node is ignored. */
+  /**
+   * Reads the query of a TOK_QUERY with a single TOK_INSERT. Hive's AST has a TOK_INSERT even for a
+   * plain SELECT. The destination in that node is ignored.
+   */
   Query rows(ASTNode node) {
     return rows(node, onlyInsert(node));
   }
@@ -268,7 +271,8 @@ final class QueryReader {
     }
 
     /**
-     * Reads the set operation or query that Hive's grammar has wrapped in a synthetic SELECT of TOK_SETCOLREF. A DISTINCT on that SELECT represents a UNION without ALL.
+     * Reads the set operation or query that Hive's grammar has wrapped in a synthetic SELECT of
+     * TOK_SETCOLREF. A DISTINCT on that SELECT represents a UNION without ALL.
      */
     private Body readSetReference(ASTNode node, boolean distinct) {
       if (setKind(node) == null) {

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Converts Hive's AST of UPDATE, DELETE and MERGE to {@link RowChange} records.
- */
+/** Converts Hive's AST of UPDATE, DELETE and MERGE to {@link RowChange} records. */
 final class RowChangeReader {
   private final TreeReader tree;
   private final QueryReader queries;

@@ -49,7 +49,8 @@ final class ScriptSplitter {
   }
 
   /**
-   * Removes the line comments from a command that Hive's grammar does not read, such as SET. A comment must be preceded by white space, so that a value can contain {@code --}.
+   * Removes the line comments from a command that Hive's grammar does not read, such as SET. A
+   * comment must be preceded by white space, so that a value can contain {@code --}.
    */
   static String withoutLineComments(String command) {
     StringBuilder kept = new StringBuilder();
@@ -72,7 +73,8 @@ final class ScriptSplitter {
   }
 
   /**
-   * Skips the quoted string, comment or single character that starts at {@code from}, and returns the position after it.
+   * Skips the quoted string, comment or single character that starts at {@code from}, and returns
+   * the position after it.
    */
   static int skipPiece(String script, int from) {
     char c = script.charAt(from);

@@ -5,23 +5,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Classifies a statement by its keywords, without parsing it. This takes one quick pass over the text. The results are meaningless if the statement is not valid.
+ * Classifies a statement by its keywords, without parsing it. This takes one quick pass over the
+ * text. The results are meaningless if the statement is not valid.
  */
 public final class StatementOutline {
-  /**
-   * Keywords with which a query can begin. An INSERT can also begin with WITH or FROM.
-   */
+  /** Keywords with which a query can begin. An INSERT can also begin with WITH or FROM. */
   private static final Set<String> QUERY_WORDS =
       Set.of("select", "with", "from", "values", "map", "reduce");
 
-  /**
-   * Keywords that begin statements which return rows but are not queries.
-   */
+  /** Keywords that begin statements which return rows but are not queries. */
   private static final Set<String> INSPECTION_WORDS = Set.of("show", "describe", "desc", "explain");
 
-  /**
-   * Keywords that begin statements which return rows only in some forms.
-   */
+  /** Keywords that begin statements which return rows only in some forms. */
   private static final Set<String> AMBIGUOUS_WORDS = Set.of("set", "list", "execute");
 
   private final String text;
@@ -31,7 +26,10 @@ public final class StatementOutline {
     this.text = text;
   }
 
-  /** Returns whether a statement has a result set; empty if the keywords are not sufficient to decide. */
+  /**
+   * Returns whether a statement has a result set; empty if the keywords are not sufficient to
+   * decide.
+   */
   public static Optional<Boolean> returnsRows(String statement) {
     StatementOutline outline = new StatementOutline(statement);
     String first = outline.nextWord();

@@ -25,7 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Converts the root of Hive's AST to a {@link Statement}, by delegating to the converter class for that kind of statement.
+ * Converts the root of Hive's AST to a {@link Statement}, by delegating to the converter class for
+ * that kind of statement.
  */
 final class StatementReader {
   /** Limit on the output of EXPLAIN AST in characters. */
@@ -118,7 +119,8 @@ final class StatementReader {
   }
 
   /**
-   * Returns the first words of a statement, as its name in error messages. They are more readable than the name of the AST node.
+   * Returns the first words of a statement, as its name in error messages. They are more readable
+   * than the name of the AST node.
    */
   private String statementName(ASTNode node) {
     String[] words = tree.source(tree.location(node)).strip().split("\\s+", 4);
@@ -265,7 +267,8 @@ final class StatementReader {
 
   /**
    * Prints a tree as Hive does, with one node per line, indented below its parent. The tree of an
-   * operator chain is as deep as the chain is long, so the size of the output can grow quadratically and must be limited.
+   * operator chain is as deep as the chain is long, so the size of the output can grow
+   * quadratically and must be limited.
    */
   private static Statement explainAst(ASTNode root) {
     List<String> lines = new ArrayList<>(List.of("ABSTRACT SYNTAX TREE:", "  "));

@@ -28,7 +28,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts Hive's AST of CREATE TABLE and CREATE TABLE AS to statement records. Each statement needs its own instance, because the instance collects the clauses in its fields.
+ * Converts Hive's AST of CREATE TABLE and CREATE TABLE AS to statement records. Each statement
+ * needs its own instance, because the instance collects the clauses in its fields.
  */
 final class TableDefinitionReader {
   private static final String ICEBERG_HANDLER =

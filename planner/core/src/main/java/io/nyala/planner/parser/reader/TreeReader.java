@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Helper methods for the classes of this package, which convert Hive's AST to Nyala's statement records. The methods extract locations, names and strings from AST nodes, and create the errors for unsupported constructs.
+ * Helper methods for the classes of this package, which convert Hive's AST to Nyala's statement
+ * records. The methods extract locations, names and strings from AST nodes, and create the errors
+ * for unsupported constructs.
  */
 final class TreeReader {
   private final Parsed parsed;
@@ -51,7 +53,9 @@ final class TreeReader {
 
   /**
    * Returns the start of a synthetic node, which the grammar has inserted and which has no token.
-   * The start is that of the first token below the node. A long UNION produces a deep chain of synthetic nodes. The result is cached for all visited nodes, so that the chain is walked only once.
+   * The start is that of the first token below the node. A long UNION produces a deep chain of
+   * synthetic nodes. The result is cached for all visited nodes, so that the chain is walked only
+   * once.
    */
   private Location syntheticNodeStart(ASTNode node) {
     List<ASTNode> visitedNodes = new ArrayList<>();
@@ -159,7 +163,8 @@ final class TreeReader {
   }
 
   /**
-   * Creates the NOT_SUPPORTED error for an AST node that Nyala cannot convert. A construct that the grammar accepts must never be silently ignored.
+   * Creates the NOT_SUPPORTED error for an AST node that Nyala cannot convert. A construct that the
+   * grammar accepts must never be silently ignored.
    */
   NyalaException unsupportedNode(ASTNode node) {
     String source = source(location(node));

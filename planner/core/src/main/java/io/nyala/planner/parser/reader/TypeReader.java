@@ -13,9 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/**
- * Converts Hive's AST of a type name to a {@link DataType}.
- */
+/** Converts Hive's AST of a type name to a {@link DataType}. */
 final class TypeReader {
   private final TreeReader tree;
 

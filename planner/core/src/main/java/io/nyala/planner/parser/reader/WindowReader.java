@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Converts Hive's AST of OVER (…) and of the WINDOW clause to {@link Window} records.
- */
+/** Converts Hive's AST of OVER (…) and of the WINDOW clause to {@link Window} records. */
 final class WindowReader {
   private final TreeReader tree;
   private final ExpressionReader expressions;

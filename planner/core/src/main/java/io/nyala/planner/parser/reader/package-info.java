@@ -4,7 +4,8 @@
  * io.nyala.planner.parser.reader.StatementParser} first, then {@link
  * io.nyala.planner.parser.reader.StatementReader}, which chooses the {@code *Reader} class for each
  * kind of statement. {@link io.nyala.planner.parser.reader.QueryReader} and {@link
- * io.nyala.planner.parser.reader.ExpressionReader} convert the queries and expressions inside statements.
+ * io.nyala.planner.parser.reader.ExpressionReader} convert the queries and expressions inside
+ * statements.
  *
  * <p>The grammar accepts constructs that Nyala does not support. The reader refuses them with an
  * error (NOT_SUPPORTED) that names the construct, and ignores none.

@@ -52,11 +52,14 @@ import org.apache.calcite.util.ImmutableBitSet;
  * can overflow need an additional count, see {@link PartialSums}. The cross join that copies rows
  * for grouping sets is rewritten too; it then copies groups instead of rows.
  *
- * <p>The rule applies if statistics are known, the join keeps most rows of the large side, and grouping greatly reduces their number. Grouping the same side again would not reduce it further, so the rule terminates.
+ * <p>The rule applies if statistics are known, the join keeps most rows of the large side, and
+ * grouping greatly reduces their number. Grouping the same side again would not reduce it further,
+ * so the rule terminates.
  */
 public final class AggregatePushDown {
   /**
-   * The minimum average number of rows per group in the aggregate below the join. With fewer rows, aggregating twice is not worthwhile.
+   * The minimum average number of rows per group in the aggregate below the join. With fewer rows,
+   * aggregating twice is not worthwhile.
    */
   private static final double MIN_ROWS_PER_GROUP = 8;
 
@@ -119,7 +122,8 @@ public final class AggregatePushDown {
   }
 
   /**
-   * Returns whether an input of the join may be grouped before the join. This holds for both inputs of an inner join, and for the preserved input of a LEFT or RIGHT join.
+   * Returns whether an input of the join may be grouped before the join. This holds for both inputs
+   * of an inner join, and for the preserved input of a LEFT or RIGHT join.
    */
   private static boolean mayGroup(JoinRelType type, boolean left) {
     return type == JoinRelType.INNER || type == (left ? JoinRelType.LEFT : JoinRelType.RIGHT);
@@ -239,9 +243,7 @@ public final class AggregatePushDown {
           && !RelOptUtil.InputFinder.bits(expression).isEmpty();
     }
 
-    /**
-     * Shifts the field references of an expression from the joined row to this input's row.
-     */
+    /** Shifts the field references of an expression from the joined row to this input's row. */
     private RexNode toSideFields(RexNode expression) {
       return RelNodes.shift(expression, field -> field - offset);
     }
@@ -287,7 +289,8 @@ public final class AggregatePushDown {
     }
 
     /**
-     * Builds the join with the pre-aggregated input, and the aggregate that merges their partial results.
+     * Builds the join with the pre-aggregated input, and the aggregate that merges their partial
+     * results.
      */
     private RelNode joinAndMerge(RelNode partial, List<Integer> fieldsKeptAsKeys) {
       RelNode other = isLeftSide ? join.getRight() : join.getLeft();

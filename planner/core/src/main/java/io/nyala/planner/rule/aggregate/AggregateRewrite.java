@@ -81,7 +81,8 @@ public final class AggregateRewrite {
   }
 
   /**
-   * Replaces Calcite's internal aggregate functions $SUM0 and LITERAL_AGG, which its rules create, by ordinary expressions.
+   * Replaces Calcite's internal aggregate functions $SUM0 and LITERAL_AGG, which its rules create,
+   * by ordinary expressions.
    */
   private static RelNode withoutInternalCalls(Aggregate aggregate) {
     boolean hasInternalCalls =

@@ -30,8 +30,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.type.SqlTypeFamily;
 
 /**
- * Filters the input of an aggregate by a semi join if the aggregate is joined with an input that has
- * few distinct keys. Groups that could not match are then never computed.
+ * Filters the input of an aggregate by a semi join if the aggregate is joined with an input that
+ * has few distinct keys. Groups that could not match are then never computed.
  *
  * <pre>
  *   Join(a.k = x.k)             Join(a.k = x.k)
@@ -130,7 +130,8 @@ public final class GroupReduction {
   }
 
   /**
-   * Returns the join input with a semi join below its aggregate. Returns empty if the input has no aggregate or if the semi join would cost more than it saves.
+   * Returns the join input with a semi join below its aggregate. Returns empty if the input has no
+   * aggregate or if the semi join would cost more than it saves.
    */
   private Optional<RelNode> reduceSide(RelNode side, RelNode other, List<JoinedFields> keys) {
     if (side instanceof Filter filter && filter.getVariablesSet().isEmpty()) {

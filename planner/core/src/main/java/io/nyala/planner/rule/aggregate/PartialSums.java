@@ -11,8 +11,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
  * Adds up partial sums of decimals. A partial sum is NULL if it has more than 38 digits, in which
- * case the total must be NULL too. It is also NULL if its group of rows ("part") has no values, in which case it is
- * ignored. A count distinguishes the two cases.
+ * case the total must be NULL too. It is also NULL if its group of rows ("part") has no values, in
+ * which case it is ignored. A count distinguishes the two cases.
  *
  * <pre>
  *   SUM(x)  →  CASE WHEN MAX(CASE WHEN s IS NULL THEN c END) &gt; 0 THEN NULL ELSE SUM(s) END
@@ -21,7 +21,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  */
 public final class PartialSums {
   /**
-   * A sum is assumed to have at most this many more digits than the summed values. More digits would need over ten billion rows.
+   * A sum is assumed to have at most this many more digits than the summed values. More digits
+   * would need over ten billion rows.
    */
   private static final int MAX_ADDITIONAL_DIGITS = 10;
 
@@ -34,7 +35,8 @@ public final class PartialSums {
   }
 
   /**
-   * Builds an expression that gives the value count of a part if its sum overflowed, and NULL otherwise. {@link #total} expects the MAX of this expression over all parts.
+   * Builds an expression that gives the value count of a part if its sum overflowed, and NULL
+   * otherwise. {@link #total} expects the MAX of this expression over all parts.
    */
   public static RexNode overflowedValues(HiveRexBuilder builder, RexNode sum, RexNode count) {
     RelDataType type = RelTypes.nullable(builder.getTypeFactory(), DataType.BIGINT);

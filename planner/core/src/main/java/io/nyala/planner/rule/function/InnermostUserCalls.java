@@ -82,7 +82,8 @@ final class InnermostUserCalls extends RexShuttle {
   }
 
   /**
-   * Visits a window function and ignores the enclosing conditions. The function reads its arguments from all rows, even from rows that do not need its result.
+   * Visits a window function and ignores the enclosing conditions. The function reads its arguments
+   * from all rows, even from rows that do not need its result.
    */
   @Override
   public RexNode visitOver(RexOver over) {
@@ -148,7 +149,8 @@ final class InnermostUserCalls extends RexShuttle {
   }
 
   /**
-   * Adds a condition. Conditions that are non-deterministic or contain window functions are left out. The call is then made for more rows than necessary.
+   * Adds a condition. Conditions that are non-deterministic or contain window functions are left
+   * out. The call is then made for more rows than necessary.
    */
   private static List<RexNode> withCondition(List<RexNode> all, RexNode condition) {
     if (!RexUtil.isDeterministic(condition) || RexOver.containsOver(condition)) {

@@ -38,7 +38,8 @@ final class UserFunctionColumns {
   }
 
   /**
-   * Appends a column to {@link #rel} for each call of a user-defined function, and returns the expressions with the calls replaced by references to these columns.
+   * Appends a column to {@link #rel} for each call of a user-defined function, and returns the
+   * expressions with the calls replaced by references to these columns.
    */
   List<RexNode> compute(List<RexNode> expressions) {
     List<RexNode> current = expressions;
@@ -81,7 +82,8 @@ final class UserFunctionColumns {
   }
 
   /**
-   * Wraps an argument in a CASE, so that it is evaluated only for the rows that need the call. It could fail for the other rows.
+   * Wraps an argument in a CASE, so that it is evaluated only for the rows that need the call. It
+   * could fail for the other rows.
    */
   private RexNode guardByCondition(RexNode condition, RexNode operand) {
     if (operand instanceof RexInputRef) {

@@ -96,7 +96,9 @@ public final class UserFunctionExtraction {
   }
 
   /**
-   * Moves calls out of a join condition. A call that reads only one input is computed below the join, on that input. A call that reads both inputs is computed above the join, which is possible only for an inner join.
+   * Moves calls out of a join condition. A call that reads only one input is computed below the
+   * join, on that input. A call that reads both inputs is computed above the join, which is
+   * possible only for an inner join.
    */
   private static RelNode rewriteJoin(Join join) {
     ImmutableBitSet leftFields = ImmutableBitSet.range(join.getLeft().getRowType().getFieldCount());

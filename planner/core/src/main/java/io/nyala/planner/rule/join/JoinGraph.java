@@ -19,8 +19,9 @@ import org.apache.calcite.sql.SqlKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inputs of a join with the conditions between them. Columns that are connected by equalities are grouped into equivalence classes. Other conjuncts are kept separately. Sets of inputs are bit masks. The
- * estimated number of rows of a set does not depend on the join order.
+ * The inputs of a join with the conditions between them. Columns that are connected by equalities
+ * are grouped into equivalence classes. Other conjuncts are kept separately. Sets of inputs are bit
+ * masks. The estimated number of rows of a set does not depend on the join order.
  */
 final class JoinGraph {
   /** The maximum number of inputs that fit into a bit mask. */
@@ -128,9 +129,7 @@ final class JoinGraph {
     return true;
   }
 
-  /**
-   * Returns whether a join condition connects two sets of inputs, which are given as bit masks.
-   */
+  /** Returns whether a join condition connects two sets of inputs, which are given as bit masks. */
   boolean areConnected(long a, long b) {
     for (long mask : classMasks) {
       if ((mask & a) != 0 && (mask & b) != 0) {
@@ -181,9 +180,7 @@ final class JoinGraph {
     return Math.max(1, product);
   }
 
-  /**
-   * The number of distinct values of one input's columns in an equivalence class.
-   */
+  /** The number of distinct values of one input's columns in an equivalence class. */
   private record DistinctCount(int leaf, double values) {}
 
   /** Returns, for each equivalence class, the distinct counts of its inputs in ascending order. */
@@ -196,8 +193,8 @@ final class JoinGraph {
   }
 
   /**
-   * Returns the number of distinct values for each input that has a column in an equivalence class. A column without statistics is assumed to
-   * be a foreign key to the smallest input of the class.
+   * Returns the number of distinct values for each input that has a column in an equivalence class.
+   * A column without statistics is assumed to be a foreign key to the smallest input of the class.
    */
   private DistinctCount[] distinctCounts(List<Integer> members) {
     double smallestInputRows = Double.MAX_VALUE;
@@ -222,8 +219,9 @@ final class JoinGraph {
   }
 
   /**
-   * Returns the selectivity of the equalities of one equivalence class within a set of inputs. It is the product
-   * of 1 / (distinct values) over all inputs except the one with the fewest distinct values.
+   * Returns the selectivity of the equalities of one equivalence class within a set of inputs. It
+   * is the product of 1 / (distinct values) over all inputs except the one with the fewest distinct
+   * values.
    */
   private static double classSelectivity(DistinctCount[] classCounts, long set) {
     double selectivity = 1;
@@ -238,7 +236,9 @@ final class JoinGraph {
   }
 
   /**
-   * Corrects the estimate for inputs that are joined by several keys. Multiplying the selectivities of the keys can underestimate the result, because the keys cannot have more combinations of values than there are rows.
+   * Corrects the estimate for inputs that are joined by several keys. Multiplying the selectivities
+   * of the keys can underestimate the result, because the keys cannot have more combinations of
+   * values than there are rows.
    */
   private double dependentKeyCorrection(long set) {
     double[][] cached = dependencyCorrections;

@@ -5,9 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for the cheapest binary tree over the inputs of a join graph. If the number of inputs is within a limit, it uses dynamic programming over all subsets. Above the limit, it greedily joins the pair with
- * the smallest result. Cross joins are considered only between inputs that have no join condition between them, such as the dimensions of a star schema. A small cross join of dimensions can save a pass over the fact
- * table.
+ * Searches for the cheapest binary tree over the inputs of a join graph. If the number of inputs is
+ * within a limit, it uses dynamic programming over all subsets. Above the limit, it greedily joins
+ * the pair with the smallest result. Cross joins are considered only between inputs that have no
+ * join condition between them, such as the dimensions of a star schema. A small cross join of
+ * dimensions can save a pass over the fact table.
  */
 final class JoinOrderSearch {
   /** The cost of hashing and storing a row, relative to the cost of looking it up. */
@@ -17,7 +19,8 @@ final class JoinOrderSearch {
   private static final double SMALL_CROSS_PENALTY = 10;
 
   /**
-   * The maximum number of rows of a "small" cross join, whose result fits into a processor's cache and is cheap to copy.
+   * The maximum number of rows of a "small" cross join, whose result fits into a processor's cache
+   * and is cheap to copy.
    */
   private static final double MAX_SMALL_CROSS_ROWS = 50_000;
 

@@ -21,7 +21,10 @@ import org.apache.calcite.rex.RexUtil;
  * Orders inner joins by cost. A tree of inner joins, with the filters and projections between them,
  * is flattened to inputs and conjuncts. {@link JoinOrderSearch} then chooses a new tree over the
  * inputs. Outer, semi and anti joins are treated as inputs, and the joins below them are ordered
- * separately. <p>GROUPING SETS are planned as a cross join with a VALUES list that has one row per set. That join is not reordered, because it multiplies the rows and should therefore run last.
+ * separately.
+ *
+ * <p>GROUPING SETS are planned as a cross join with a VALUES list that has one row per set. That
+ * join is not reordered, because it multiplies the rows and should therefore run last.
  */
 public final class JoinReorder {
   private final Estimator estimator;
@@ -71,8 +74,9 @@ public final class JoinReorder {
   }
 
   /**
-   * Returns the number of inputs of a join tree, or a number above the limit if there are more.
-   * If a tree has too many inputs, its subtrees are ordered separately and are counted again. Counting stops at the limit to keep these repeated counts cheap.
+   * Returns the number of inputs of a join tree, or a number above the limit if there are more. If
+   * a tree has too many inputs, its subtrees are ordered separately and are counted again. Counting
+   * stops at the limit to keep these repeated counts cheap.
    */
   private static int countInputs(RelNode tree, int limit) {
     int count = 0;

@@ -12,7 +12,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Builds the joins in the chosen order. Each conjunct is evaluated at the lowest join that has all the columns that the conjunct reads.
+ * Builds the joins in the chosen order. Each conjunct is evaluated at the lowest join that has all
+ * the columns that the conjunct reads.
  */
 final class JoinTree {
   private final List<RelNode> leaves;
@@ -92,9 +93,7 @@ final class JoinTree {
         RelNodes.join(left.rel(), right.rel(), condition, JoinRelType.INNER), fields);
   }
 
-  /**
-   * Returns an input with a filter for the conjuncts that refer only to this input.
-   */
+  /** Returns an input with a filter for the conjuncts that refer only to this input. */
   private Subtree buildLeaf(int leaf) {
     RelNode rel = leaves.get(leaf);
     List<Integer> fields =

@@ -14,8 +14,9 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 
 /**
- * Handles a nested subquery whose left operand is a correlated reference, as in {@code outer.x IN (…)}. The operand is computed as a column first. Calcite's general decorrelation
- * looks for correlation variables only in the inputs of a Correlate, not in its condition.
+ * Handles a nested subquery whose left operand is a correlated reference, as in {@code outer.x IN
+ * (…)}. The operand is computed as a column first. Calcite's general decorrelation looks for
+ * correlation variables only in the inputs of a Correlate, not in its condition.
  *
  * <pre>
  *   Filter(outer.x IN (…), R)
@@ -56,7 +57,8 @@ final class CorrelatedOperands {
   }
 
   /**
-   * Collects the correlated operands of subqueries and replaces them by references to the new columns.
+   * Collects the correlated operands of subqueries and replaces them by references to the new
+   * columns.
    */
   private static final class OperandColumns extends RexShuttle {
     private final RelNode input;

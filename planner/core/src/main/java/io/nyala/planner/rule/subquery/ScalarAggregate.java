@@ -58,7 +58,8 @@ final class ScalarAggregate {
   record JoinedSubquery(RelNode rel, RexNode condition) {}
 
   /**
-   * Finds the first scalar subquery in the expression that is an aggregate without keys, and converts it to a join. Returns empty if there is no such subquery.
+   * Finds the first scalar subquery in the expression that is an aggregate without keys, and
+   * converts it to a join. Returns empty if there is no such subquery.
    */
   static Optional<JoinedSubquery> joinFirstMatch(
       RelNode input, RexNode expression, Set<CorrelationId> variables) {
@@ -138,8 +139,8 @@ final class ScalarAggregate {
   }
 
   /**
-   * Rewrites the subquery's output expression so that it refers to the fields of the join. The expression can refer to aggregates and, if the
-   * subquery is correlated, to outer fields.
+   * Rewrites the subquery's output expression so that it refers to the fields of the join. The
+   * expression can refer to aggregates and, if the subquery is correlated, to outer fields.
    */
   private static RexNode replaceOutputs(
       RexNode output, Set<CorrelationId> variables, List<RexNode> values, RelNode joined) {

@@ -30,9 +30,10 @@ import org.apache.calcite.tools.RelBuilderFactory;
 
 /**
  * Removes subqueries with Calcite's general algorithm. EXISTS, IN and quantified comparisons become
- * mark joins (which append a boolean column that shows whether a row has a match), and other subqueries become left joins. Correlation is removed top-down (Neumann and Kemper, "Improving Unnesting of Complex
- * Queries"). If correlation remains and there is no window function, Calcite's older decorrelator
- * is tried.
+ * mark joins (which append a boolean column that shows whether a row has a match), and other
+ * subqueries become left joins. Correlation is removed top-down (Neumann and Kemper, "Improving
+ * Unnesting of Complex Queries"). If correlation remains and there is no window function, Calcite's
+ * older decorrelator is tried.
  */
 public final class SubqueryRemoval {
   private static final RelBuilderFactory FACTORY = RelNodes.FACTORY;
@@ -102,7 +103,10 @@ public final class SubqueryRemoval {
   }
 
   /**
-   * Runs Calcite's top-down decorrelator once for each self-contained Correlate node, starting at the leaves. A Correlate is self-contained if it does not refer to a row further outside. Separate runs are needed because the decorrelator confuses the variables of sibling Correlate nodes.
+   * Runs Calcite's top-down decorrelator once for each self-contained Correlate node, starting at
+   * the leaves. A Correlate is self-contained if it does not refer to a row further outside.
+   * Separate runs are needed because the decorrelator confuses the variables of sibling Correlate
+   * nodes.
    */
   private static RelNode decorrelateTopDown(RelNode rel) {
     if (!containsCorrelate(rel)) {

@@ -41,7 +41,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *     → Filter(l.x &lt; f(v), LeftJoin(l.a = r.a, L, Aggregate(by r.a, v = agg(r.y), R)))
  * </pre>
  *
- * In the last form, f is computed above the join. If a left row has no match, the left join gives NULL for v, which is the aggregate of no rows. For COUNT, this NULL is replaced by 0.
+ * In the last form, f is computed above the join. If a left row has no match, the left join gives
+ * NULL for v, which is the aggregate of no rows. For COUNT, this NULL is replaced by 0.
  */
 public final class SubqueryToJoin {
   private SubqueryToJoin() {}
@@ -243,8 +244,9 @@ public final class SubqueryToJoin {
   }
 
   /**
-   * Rewrites an expression of the subquery so that it refers to the fields of the join. References to the outer row now refer to the left
-   * input, and the other references are shifted past the left input's fields.
+   * Rewrites an expression of the subquery so that it refers to the fields of the join. References
+   * to the outer row now refer to the left input, and the other references are shifted past the
+   * left input's fields.
    */
   static RexNode decorrelate(
       RexNode rex, Set<CorrelationId> variables, int leftCount, RelNode left) {

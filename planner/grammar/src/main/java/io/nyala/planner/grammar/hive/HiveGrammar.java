@@ -172,9 +172,7 @@ public final class HiveGrammar {
     }
   }
 
-  /**
-   * A token source that reports the end of the input after a maximum number of tokens.
-   */
+  /** A token source that reports the end of the input after a maximum number of tokens. */
   private static final class BoundedTokens implements TokenSource {
     private final GenericHiveLexer lexer;
     private int left;

@@ -28,7 +28,8 @@ public final class PolicyCacheFile {
   private static final Logger log = LoggerFactory.getLogger(PolicyCacheFile.class);
 
   /**
-   * The content of the file. The names of the record components are the JSON keys, so renaming one changes the file format.
+   * The content of the file. The names of the record components are the JSON keys, so renaming one
+   * changes the file format.
    */
   record Content(
       ServicePolicies policies,
@@ -121,7 +122,9 @@ public final class PolicyCacheFile {
   }
 
   /**
-   * Encodes a policy set as it was downloaded. Call this method before passing the set to {@code PolicyEngine.build}, which modifies the policies in place. Otherwise the file would not contain what the server sent.
+   * Encodes a policy set as it was downloaded. Call this method before passing the set to {@code
+   * PolicyEngine.build}, which modifies the policies in place. Otherwise the file would not contain
+   * what the server sent.
    */
   public static byte[] encode(PolicySet policySet) throws IOException {
     return PolicyJson.mapper()

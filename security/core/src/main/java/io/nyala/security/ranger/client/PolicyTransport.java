@@ -51,7 +51,8 @@ public final class PolicyTransport {
   }
 
   /**
-   * Checks the address of the policy admin and loads the trusted certificates for verifying it. Returns empty if the Java runtime's default certificates are to be used.
+   * Checks the address of the policy admin and loads the trusted certificates for verifying it.
+   * Returns empty if the Java runtime's default certificates are to be used.
    *
    * @throws NyalaException INVALID_CONFIGURATION
    */

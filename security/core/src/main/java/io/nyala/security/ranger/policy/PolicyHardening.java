@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ranger's engine ignores a condition if its definition is missing or its evaluator class cannot
  * be loaded. Without a script engine, it treats a script condition as true. Both would grant access
- * that the policy does not intend. This class therefore treats a condition that cannot be evaluated as false where it would grant access, and as true where it would restrict access:
+ * that the policy does not intend. This class therefore treats a condition that cannot be evaluated
+ * as false where it would grant access, and as true where it would restrict access:
  *
  * <ul>
  *   <li>items that allow access, and exceptions from a denial, are removed;
@@ -116,7 +117,8 @@ public final class PolicyHardening {
   }
 
   /**
-   * Disguises the macros in a policy's row filters and masks. Ranger's engine would otherwise try to evaluate them with a script engine.
+   * Disguises the macros in a policy's row filters and masks. Ranger's engine would otherwise try
+   * to evaluate them with a script engine.
    *
    * @return whether all row filters and masks can be evaluated without a script engine
    */

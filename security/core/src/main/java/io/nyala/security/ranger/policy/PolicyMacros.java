@@ -23,7 +23,8 @@ public final class PolicyMacros {
   private static final String MACRO_START = "${{";
 
   /**
-   * Replaces {@link #MACRO_START} in the row filters and masks that are passed to Ranger's engine. If Ranger recognized a macro, it would try to evaluate the macro with a script engine.
+   * Replaces {@link #MACRO_START} in the row filters and masks that are passed to Ranger's engine.
+   * If Ranger recognized a macro, it would try to evaluate the macro with a script engine.
    */
   private static final String HIDDEN_MACRO_START = "$\u0001{{";
 
@@ -34,7 +35,8 @@ public final class PolicyMacros {
   private static final char PLACEHOLDER = '\u0002';
 
   /**
-   * Splits SQL text into string literals, quoted names, comments and other text. The kind of token around a macro determines how its value is inserted.
+   * Splits SQL text into string literals, quoted names, comments and other text. The kind of token
+   * around a macro determines how its value is inserted.
    */
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -82,7 +84,8 @@ public final class PolicyMacros {
       Function<String, List<String>> groupAttributes) {}
 
   /**
-   * A dummy user for whom every supported macro returns a value. Used to test whether macros are supported.
+   * A dummy user for whom every supported macro returns a value. Used to test whether macros are
+   * supported.
    */
   private static final UserProperties SAMPLE_USER =
       new UserProperties(
@@ -135,7 +138,8 @@ public final class PolicyMacros {
   }
 
   /**
-   * Replaces the macros in a string by the user's values. Returns empty if a macro cannot be replaced.
+   * Replaces the macros in a string by the user's values. Returns empty if a macro cannot be
+   * replaced.
    */
   public static Optional<String> expand(String text, UserProperties user) {
     if (!containsMacro(text)) {
@@ -159,9 +163,7 @@ public final class PolicyMacros {
         : insertValues(values, textWithPlaceholders);
   }
 
-  /**
-   * Replaces each {@link #PLACEHOLDER} in the string by the next macro value.
-   */
+  /** Replaces each {@link #PLACEHOLDER} in the string by the next macro value. */
   private static Optional<String> insertValues(List<MacroValue> values, String text) {
     StringBuilder expanded = new StringBuilder();
     int next = 0;

@@ -98,7 +98,10 @@ public record PolicySet(
         : Optional.ofNullable(attributes.get(userOrGroup).get(name));
   }
 
-  /** Returns the last editor of each policy by policy id; empty if the server does not record editors by user name (see {@link #RELIABLE_EDITORS_KEY}). */
+  /**
+   * Returns the last editor of each policy by policy id; empty if the server does not record
+   * editors by user name (see {@link #RELIABLE_EDITORS_KEY}).
+   */
   public Map<Long, String> editors() {
     Map<Long, String> editors = new HashMap<>();
     if (policies.getServiceConfig() != null
@@ -113,7 +116,8 @@ public record PolicySet(
   }
 
   /**
-   * Returns whether a policy or a tag has a validity schedule. Decisions can then change while the policy version stays the same.
+   * Returns whether a policy or a tag has a validity schedule. Decisions can then change while the
+   * policy version stays the same.
    */
   public boolean dependsOnTime() {
     return all().stream().anyMatch(policy -> hasSchedule(policy.getValiditySchedules()))

@@ -95,7 +95,9 @@ public final class TagMatch {
   }
 
   /**
-   * Returns whether a pattern matches a name. A pattern without wildcards is compared directly, without a regular expression. This matters for speed, because there can be one pattern for each tagged column.
+   * Returns whether a pattern matches a name. A pattern without wildcards is compared directly,
+   * without a regular expression. This matters for speed, because there can be one pattern for each
+   * tagged column.
    */
   private static boolean covers(String pattern, String name) {
     return isPattern(pattern)

@@ -18,7 +18,8 @@ public final class TagServiceDefinition {
   public static final String NAME = "tag";
 
   /**
-   * Size of the range of item ids that is reserved for each component. No service definition has this many access types or mask types.
+   * Size of the range of item ids that is reserved for each component. No service definition has
+   * this many access types or mask types.
    */
   private static final long ITEM_IDS_PER_COMPONENT = 1_000;
 

@@ -40,13 +40,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DelegatedAdministration {
   /**
-   * Placeholders for user names in policies: the current user and the owner of the resource. The policy admin cannot determine the owner.
+   * Placeholders for user names in policies: the current user and the owner of the resource. The
+   * policy admin cannot determine the owner.
    */
   private static final List<String> USER_PLACEHOLDERS = List.of("{USER}", "{OWNER}");
 
-  /**
-   * Prefix that tag-based policies put before Hive's access types and mask types.
-   */
+  /** Prefix that tag-based policies put before Hive's access types and mask types. */
   private static final String COMPONENT_PREFIX = "hive:";
 
   private final RangerServiceDef serviceDef;
@@ -105,8 +104,8 @@ final class DelegatedAdministration {
     }
 
     /**
-     * Returns whether a policy item might apply to the user. An item with a user placeholder is assumed to
-     * apply. This is the safe choice for items that restrict access.
+     * Returns whether a policy item might apply to the user. An item with a user placeholder is
+     * assumed to apply. This is the safe choice for items that restrict access.
      */
     boolean mayBeNamedBy(RangerPolicyItem item) {
       return isNamedBy(item) || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains);
@@ -136,7 +135,9 @@ final class DelegatedAdministration {
   }
 
   /**
-   * Returns whether a user may grant access to a resource. Returns false for names with wildcards, because this check could miss a denial on one of the matching names. Only administrators may grant on such names.
+   * Returns whether a user may grant access to a resource. Returns false for names with wildcards,
+   * because this check could miss a denial on one of the matching names. Only administrators may
+   * grant on such names.
    *
    * @param resource names by kind; {@code *} stands for everything below
    * @param groups groups of the user
@@ -231,7 +232,8 @@ final class DelegatedAdministration {
   }
 
   /**
-   * Returns whether a row filter item or mask item hides data from the user. The items are checked in order, up to the first one that applies to the user unconditionally.
+   * Returns whether a row filter item or mask item hides data from the user. The items are checked
+   * in order, up to the first one that applies to the user unconditionally.
    */
   private static <T extends RangerPolicyItem> boolean hidesData(
       List<T> items, Grantor grantor, Predicate<T> isRestricting) {

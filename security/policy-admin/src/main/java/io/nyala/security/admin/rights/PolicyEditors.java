@@ -20,7 +20,9 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 /**
  * Determines who may read and change policies over the REST interface.
  *
- * <p>Administrators may read and change all policies. A delegated administrator may read and change the policies of a resource if that user may grant privileges on the resource. Only administrators may write
+ * <p>Administrators may read and change all policies. A delegated administrator may read and change
+ * the policies of a resource if that user may grant privileges on the resource. Only administrators
+ * may write
  *
  * <ul>
  *   <li>policies whose resource names contain wildcards,
@@ -31,14 +33,16 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
  *
  * <p>Otherwise delegated administrators could undo what administrators denied or hid.
  *
- * <p>The SQL expression of a filter or mask may read other tables only if the policy's last editor may read them. Coordinators check this. The expression can also read every column of the protected table, so
- * its editor must have the right to grant on the whole table. For policies of security zones see
- * {@link ZoneRights}.
+ * <p>The SQL expression of a filter or mask may read other tables only if the policy's last editor
+ * may read them. Coordinators check this. The expression can also read every column of the
+ * protected table, so its editor must have the right to grant on the whole table. For policies of
+ * security zones see {@link ZoneRights}.
  */
 public final class PolicyEditors {
   /**
-   * A delegated administrator may edit a policy only if it lists at most this many resources, counting each combination of database, table and column names.
-   * Policies that are written by hand stay below this limit.
+   * A delegated administrator may edit a policy only if it lists at most this many resources,
+   * counting each combination of database, table and column names. Policies that are written by
+   * hand stay below this limit.
    */
   private static final int MAX_RESOURCES = 1_000;
 
@@ -215,7 +219,8 @@ public final class PolicyEditors {
     }
 
     /**
-     * Returns the {@link DelegatedAdministration} for the policy's security zone. Only policies of the same zone can delegate rights within a zone.
+     * Returns the {@link DelegatedAdministration} for the policy's security zone. Only policies of
+     * the same zone can delegate rights within a zone.
      */
     private DelegatedAdministration delegation(RangerPolicy policy) {
       String zone = Objects.toString(policy.getZoneName(), "");
@@ -259,8 +264,8 @@ public final class PolicyEditors {
   }
 
   /**
-   * Expands a policy's lists of names (such as databases, tables and columns) to all their combinations. Returns an empty list if the policy excludes names
-   * or has too many combinations.
+   * Expands a policy's lists of names (such as databases, tables and columns) to all their
+   * combinations. Returns an empty list if the policy excludes names or has too many combinations.
    */
   private static List<Map<String, String>> expandResources(
       Map<String, RangerPolicyResource> policyResources) {

@@ -30,7 +30,8 @@ public final class PolicyGrants {
   private static final int MAX_ATTEMPTS = 5;
 
   /**
-   * Maximum length of a generated policy name. It leaves room for a numeric suffix that makes the name unique.
+   * Maximum length of a generated policy name. It leaves room for a numeric suffix that makes the
+   * name unique.
    */
   private static final int MAX_NAME_LENGTH = 240;
 
@@ -47,9 +48,7 @@ public final class PolicyGrants {
     this.store = store;
   }
 
-  /**
-   * Accessors for one kind of principal (users, groups or roles) in requests and policy items.
-   */
+  /** Accessors for one kind of principal (users, groups or roles) in requests and policy items. */
   private record PrincipalKind(
       Function<GrantRevokeRequest, @Nullable Set<String>> requestGetter,
       Function<RangerPolicyItem, List<String>> itemGetter,
@@ -215,7 +214,8 @@ public final class PolicyGrants {
   }
 
   /**
-   * Returns a name such as {@code grants on table sales.orders}. Trailing resource levels with the name {@code *} are omitted.
+   * Returns a name such as {@code grants on table sales.orders}. Trailing resource levels with the
+   * name {@code *} are omitted.
    */
   private static String policyName(Map<String, String> resource) {
     List<String> kinds =
@@ -323,7 +323,8 @@ public final class PolicyGrants {
   }
 
   /**
-   * Removes access types from a list. The access type ALL is first expanded to the individual access types, so that some of them can be removed.
+   * Removes access types from a list. The access type ALL is first expanded to the individual
+   * access types, so that some of them can be removed.
    */
   private static Set<String> withoutAccessTypes(
       List<RangerPolicyItemAccess> accesses, Set<String> types) {

@@ -33,9 +33,10 @@ import org.slf4j.LoggerFactory;
  * or send a name and password if a directory service is configured. Every failed login gets status
  * 401.
  *
- * <p>After a login, the client gets a signed cookie, so that polling plugins need no further handshakes. The cookie is accepted for reads only. Browsers send credentials automatically. To prevent cross-site request forgery, a
- * modifying request from a browser therefore needs an additional header that pages of other sites
- * cannot set.
+ * <p>After a login, the client gets a signed cookie, so that polling plugins need no further
+ * handshakes. The cookie is accepted for reads only. Browsers send credentials automatically. To
+ * prevent cross-site request forgery, a modifying request from a browser therefore needs an
+ * additional header that pages of other sites cannot set.
  */
 public final class SpnegoFilter implements Filter {
   /** Request attribute with the full principal. */
@@ -48,7 +49,8 @@ public final class SpnegoFilter implements Filter {
   private static final int MAX_TOKEN_LENGTH = 64 << 10;
 
   /**
-   * Name of Ranger's header for preventing cross-site request forgery. Only its presence is checked.
+   * Name of Ranger's header for preventing cross-site request forgery. Only its presence is
+   * checked.
    */
   private static final String XSRF_HEADER = "X-XSRF-HEADER";
 
@@ -100,7 +102,8 @@ public final class SpnegoFilter implements Filter {
   }
 
   /**
-   * Returns whether a request is a modifying request from a browser that lacks {@link #XSRF_HEADER}. Such a request could be a cross-site request forgery.
+   * Returns whether a request is a modifying request from a browser that lacks {@link
+   * #XSRF_HEADER}. Such a request could be a cross-site request forgery.
    */
   private static boolean isUnprotectedBrowserChange(HttpServletRequest request) {
     String agent = request.getHeader("User-Agent");

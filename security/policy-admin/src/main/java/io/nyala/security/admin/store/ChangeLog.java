@@ -41,9 +41,7 @@ final class ChangeLog {
           RangerPolicyDelta.CHANGE_TYPE_POLICY_UPDATE, policy.getId(), policy.getVersion());
     }
 
-    /**
-     * Creates the change for the deletion of a policy, from the policy's last version.
-     */
+    /** Creates the change for the deletion of a policy, from the policy's last version. */
     static Change deleted(RangerPolicy policy) {
       return new Change(
           RangerPolicyDelta.CHANGE_TYPE_POLICY_DELETE, policy.getId(), policy.getVersion());

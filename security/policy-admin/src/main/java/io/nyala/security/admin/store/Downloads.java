@@ -82,10 +82,9 @@ public final class Downloads {
     return service.getTagService() != null && !service.getTagService().isBlank();
   }
 
-  /**
-   * Builds the response of a policy download, without the policies themselves.
-   */
-  private ServicePolicies responseWithoutPolicies(Connection connection, RangerService service) throws SQLException {
+  /** Builds the response of a policy download, without the policies themselves. */
+  private ServicePolicies responseWithoutPolicies(Connection connection, RangerService service)
+      throws SQLException {
     Optional<RangerService> tags =
         hasTagService(service)
             ? Tables.SERVICES.byName(connection, "", service.getTagService())
@@ -135,7 +134,10 @@ public final class Downloads {
     return header;
   }
 
-  /** Adds each policy to the right list in the download response: the service's policies, the policies of a zone, or the tag-based policies. */
+  /**
+   * Adds each policy to the right list in the download response: the service's policies, the
+   * policies of a zone, or the tag-based policies.
+   */
   static void addPolicies(ServicePolicies all, List<RangerPolicy> policies) {
     List<RangerPolicy> outsideZones = new ArrayList<>();
     List<RangerPolicy> tagPolicies = new ArrayList<>();

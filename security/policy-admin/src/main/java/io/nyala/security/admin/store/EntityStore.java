@@ -10,8 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
 /**
- * Runs transactions over the policy database. Writing transactions run one after the other: a Java lock serializes them within this process, and a database row lock serializes them across processes. Version numbers
- * therefore grow without gaps or duplicates.
+ * Runs transactions over the policy database. Writing transactions run one after the other: a Java
+ * lock serializes them within this process, and a database row lock serializes them across
+ * processes. Version numbers therefore grow without gaps or duplicates.
  */
 final class EntityStore {
   private static final String LOCK_COUNTER = "lock";

@@ -137,9 +137,7 @@ public final class Policies {
     deleteAll(List.of(id), user);
   }
 
-  /**
-   * Deletes several policies in one transaction.
-   */
+  /** Deletes several policies in one transaction. */
   public void deleteAll(Collection<Long> ids, String user) {
     store.write(
         connection -> {

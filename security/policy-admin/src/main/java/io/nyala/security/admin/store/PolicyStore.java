@@ -63,9 +63,7 @@ public final class PolicyStore {
     return history;
   }
 
-  /**
-   * Returns all recorded versions of an object, the oldest first.
-   */
+  /** Returns all recorded versions of an object, the oldest first. */
   public List<Revision> revisions(String kind, long id) {
     return store.read(connection -> Revisions.of(connection, kind, id));
   }
@@ -82,16 +80,14 @@ public final class PolicyStore {
   }
 
   /**
-   * Deletes old entries from the {@link ChangeLog}, which incremental downloads use. Plugins with an older version then
-   * download everything.
+   * Deletes old entries from the {@link ChangeLog}, which incremental downloads use. Plugins with
+   * an older version then download everything.
    */
   public void purgeDifferences(long beforeMillis) {
     store.write(connection -> ChangeLog.purge(connection, beforeMillis));
   }
 
-  /**
-   * Deletes old revisions of objects. The latest revision of each object is kept.
-   */
+  /** Deletes old revisions of objects. The latest revision of each object is kept. */
   public RangerPurgeResult purgeRevisions(long beforeMillis) {
     return store.write(
         connection -> {

@@ -25,8 +25,8 @@ import org.apache.ranger.plugin.model.validation.RangerServiceDefHelper;
 import org.apache.ranger.plugin.util.ServiceDefUtil;
 
 /**
- * Finds mistakes in policies that Ranger's own validator does not detect: unknown names, wildcards where
- * names are taken literally, and conditions that cannot be evaluated. The policy engine would
+ * Finds mistakes in policies that Ranger's own validator does not detect: unknown names, wildcards
+ * where names are taken literally, and conditions that cannot be evaluated. The policy engine would
  * silently give such policies less effect than their author intended.
  */
 final class PolicyValidation {
@@ -110,7 +110,8 @@ final class PolicyValidation {
     }
     boolean requiresAllLevels = type != RangerPolicy.POLICY_TYPE_ACCESS;
     Set<String> keys = new HashSet<>(resources.keySet());
-    if (!helper.isValidHierarchy(type, keys, requiresAllLevels) || !startsAtHierarchyRoot(type, keys)) {
+    if (!helper.isValidHierarchy(type, keys, requiresAllLevels)
+        || !startsAtHierarchyRoot(type, keys)) {
       errors.add(
           "resources: the levels " + keys + " cannot be combined in a policy of type " + type);
       return;

@@ -3,7 +3,8 @@ package io.nyala.security.admin.store;
 import java.util.Locale;
 
 /**
- * One recorded version of an object in the policy store, such as a policy or a role, with author and time.
+ * One recorded version of an object in the policy store, such as a policy or a role, with author
+ * and time.
  *
  * @param kind for example {@code policy}
  * @param version version of the object; a deletion also increments the version
@@ -20,9 +21,7 @@ public record Revision(
     String author,
     long timeMillis,
     String json) {
-  /**
-   * The kind of change that created the revision.
-   */
+  /** The kind of change that created the revision. */
   public enum Action {
     CREATE,
     UPDATE,

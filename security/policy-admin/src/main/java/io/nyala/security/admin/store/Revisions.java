@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The database table with the history of all objects in the policy store, one {@link Revision} per row. Rows are added and purged, but never changed.
+ * The database table with the history of all objects in the policy store, one {@link Revision} per
+ * row. Rows are added and purged, but never changed.
  */
 final class Revisions {
   private static final String COLUMNS =
@@ -68,8 +69,8 @@ final class Revisions {
   }
 
   /**
-   * Deletes revisions that were superseded before a given time. The current revision of each object is
-   * kept.
+   * Deletes revisions that were superseded before a given time. The current revision of each object
+   * is kept.
    *
    * @return number of deleted revisions
    */

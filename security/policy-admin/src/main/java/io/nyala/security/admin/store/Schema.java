@@ -14,7 +14,9 @@ import org.apache.ranger.plugin.model.RangerSecurityZone;
 
 /**
  * Creates the database tables and upgrades them step by step when the policy admin starts. A
- * released step must never be changed. Every step must be idempotent, because H2 commits at each DDL statement and an interrupted step is run again. The statements use SQL that both H2 and PostgreSQL support.
+ * released step must never be changed. Every step must be idempotent, because H2 commits at each
+ * DDL statement and an interrupted step is run again. The statements use SQL that both H2 and
+ * PostgreSQL support.
  */
 final class Schema {
   private interface Migration {

@@ -12,7 +12,8 @@ import org.apache.ranger.plugin.model.RangerSecurityZone;
 import org.apache.ranger.plugin.model.RangerService;
 
 /**
- * Stores services. In Ranger, a service is a named and versioned set of policies that a plugin enforces.
+ * Stores services. In Ranger, a service is a named and versioned set of policies that a plugin
+ * enforces.
  */
 public final class Services {
   private final EntityStore store;

@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets Ranger's validators read the policy database within one transaction. The validators expect Ranger's store interfaces. A dynamic proxy forwards each call to the method of this class with the same name.
- * The methods are those of {@code ServiceStore} and {@code SecurityZoneStore} that the validators
- * call; these interfaces have hundreds of other methods.
+ * Lets Ranger's validators read the policy database within one transaction. The validators expect
+ * Ranger's store interfaces. A dynamic proxy forwards each call to the method of this class with
+ * the same name. The methods are those of {@code ServiceStore} and {@code SecurityZoneStore} that
+ * the validators call; these interfaces have hundreds of other methods.
  */
 final class ValidatorView {
   private static final Logger log = LoggerFactory.getLogger(ValidatorView.class);

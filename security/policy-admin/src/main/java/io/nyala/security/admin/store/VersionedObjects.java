@@ -43,7 +43,8 @@ record VersionedObjects(InstantSource clock) {
   }
 
   /**
-   * Updates an object. Uses optimistic locking: the update fails if the caller has read an older version, because it would overwrite a change that the caller has not seen.
+   * Updates an object. Uses optimistic locking: the update fails if the caller has read an older
+   * version, because it would overwrite a change that the caller has not seen.
    *
    * @throws PolicyAdminException 409 if the object has a version that is not the current one
    */
@@ -69,7 +70,10 @@ record VersionedObjects(InstantSource clock) {
     Revisions.add(connection, revision(table, object, Revision.Action.UPDATE));
   }
 
-  /** Deletes an object. The history records the deletion as a new version, and the version number of {@code old} is incremented accordingly. */
+  /**
+   * Deletes an object. The history records the deletion as a new version, and the version number of
+   * {@code old} is incremented accordingly.
+   */
   <T extends RangerBaseModelObject> void delete(
       Connection connection, EntityTable<T> table, T old, String user) throws SQLException {
     table.delete(connection, old.getId());
