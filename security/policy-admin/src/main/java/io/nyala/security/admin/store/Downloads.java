@@ -58,7 +58,7 @@ public final class Downloads {
                   ? ChangeLog.deltasBetween(
                       connection, name, knownVersion, service.getPolicyVersion())
                   : Optional.empty();
-          ServicePolicies all = responseWithoutPolicies(connection, service);
+          ServicePolicies all = header(connection, service);
           if (changes.isPresent()) {
             addChanges(all, changes.get());
           } else {
@@ -83,16 +83,15 @@ public final class Downloads {
   }
 
   /** Builds the response of a policy download, without the policies themselves. */
-  private ServicePolicies responseWithoutPolicies(Connection connection, RangerService service)
-      throws SQLException {
+  private ServicePolicies header(Connection connection, RangerService service) throws SQLException {
     Optional<RangerService> tags =
         hasTagService(service)
             ? Tables.SERVICES.byName(connection, "", service.getTagService())
             : Optional.empty();
-    return responseWithoutPolicies(connection, service, tags, Tables.ZONES.all(connection));
+    return header(connection, service, tags, Tables.ZONES.all(connection));
   }
 
-  ServicePolicies responseWithoutPolicies(
+  ServicePolicies header(
       Connection connection,
       RangerService service,
       Optional<RangerService> tagService,
