@@ -152,7 +152,7 @@ public class ExpressionBenchmark {
     run(charge, sink);
   }
 
-  /** Models TPC-H Q6: a filter of five conjuncts that one row in fifty passes. */
+  /** Models TPC-H Q6: a filter with five conditions, which about 2 % of the rows pass. */
   @Benchmark
   @OperationsPerInvocation(ROWS)
   public void forecast(Blackhole sink) {

@@ -24,7 +24,8 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures the overhead of a driver: moving batches, memory accounting, and the counters and clocks
- * of the profile. The pipeline has four operators that do nothing. The score is batches per second.
+ * of the profile. The pipeline has four operators that do no work of their own. The score is
+ * batches per second.
  */
 @State(Scope.Benchmark)
 @Warmup(iterations = 5, time = 1)

@@ -29,8 +29,8 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Measures planning, from SQL text to distributed plan. The workloads are the 22 queries of TPC-H,
  * the 99 queries of TPC-DS, a query that reads 10 of 100,000 partitions, an IN list of 100,000
- * values, an IN list of that size on the key of a table with 100,000 partitions, and a UNION ALL of
- * 200 branches.
+ * values, an IN list of 100,000 values on the partition column of a table with 100,000 partitions,
+ * and a UNION ALL of 200 branches.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

@@ -46,7 +46,9 @@ final class LocalTables {
   private static final StorageFormat TEXT =
       StorageFormats.text(Map.of("field.delim", "|", "serialization.format", "|"));
 
-  /** Number of files at scale 1, for the tables that have more than one. */
+  /**
+   * Number of files per table at TPC-H scale factor 1. Tables that are not listed have one file.
+   */
   private static final Map<String, Integer> FILES_PER_TABLE =
       Map.of("lineitem", 12, "orders", 3, "partsupp", 3);
 
@@ -88,7 +90,7 @@ final class LocalTables {
     return sources;
   }
 
-  /** Returns a reader factory with the default file cache, as a real executor has it. */
+  /** Returns a reader factory that uses a file cache of the default size, like a real executor. */
   HdfsBatchSourceFactory cachingSources() {
     return new HdfsBatchSourceFactory(
         hadoop, StorageConfig.from(new SiteConfiguration(Map.of())), Runnable::run);

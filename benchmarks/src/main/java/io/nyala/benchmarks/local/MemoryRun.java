@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 /**
  * Runs the TPC-H queries without and with a memory limit and prints a table. Fails if the limit
  * changes a result, if a result differs from DuckDB's, if memory or spill files leak, or if the
- * live heap of a query exceeds the limit by more than the tolerance. A query can stay within a
- * small limit without spilling, because it then runs on fewer threads.
+ * live heap of a query exceeds the limit by more than the tolerance. A query may stay within a
+ * small limit without spilling, because the engine uses fewer threads when memory is limited.
  */
 @Command(
     name = "memory",

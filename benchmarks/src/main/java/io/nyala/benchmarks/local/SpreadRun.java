@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures the cost of distributing the TPC-H queries. It compares the CPU time on one executor
- * with that on several executors that have the same number of threads in total. Both run
- * alternately in this process, so that other load on the machine affects them equally.
+ * with that on several executors that have the same number of threads in total. The two
+ * configurations run alternately in this process, so that other load on the machine affects them
+ * equally.
  */
 @Command(
     name = "spread",

@@ -44,8 +44,9 @@ public final class AnswerComparison {
   }
 
   /**
-   * Returns the sort key of a row: first its strings, then its rounded numbers, so that rows which
-   * differ only within the tolerance sort to the same position.
+   * Returns a string by which rows are sorted before the comparison. It contains the row's
+   * non-numeric values, followed by its numbers in rounded form. Rounding makes rows that differ
+   * only within the tolerance sort to the same position.
    */
   private static String sortKey(List<@Nullable Object> row) {
     StringBuilder order = new StringBuilder();

@@ -15,7 +15,7 @@ import java.util.Locale;
  *
  * @param name {@code q01} to {@code q22}
  * @param text the statement, without a semicolon
- * @param file a file that contains the text, for peers in other processes
+ * @param file a file that contains the text, for engines that run in other processes
  */
 record BenchmarkQuery(String name, String text, Path file) {
   /**

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * The settings of a benchmark run, which all peers (the engines that are compared) share.
+ * The settings of a benchmark run. They apply to all engines that are compared.
  *
  * @param source root of the source tree
  * @param directory work directory for data, copies of other engines and logs

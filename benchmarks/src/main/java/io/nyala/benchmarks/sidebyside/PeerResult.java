@@ -94,8 +94,8 @@ final class PeerResult {
   }
 
   /**
-   * Returns the geometric mean over these queries in seconds. Times below one clock tick are
-   * rounded up to 10 ms.
+   * Returns the geometric mean over these queries in seconds. Times below 10 ms, the resolution of
+   * CPU time measurements, are rounded up to 10 ms.
    */
   OptionalDouble geometricMean(List<String> queries, ToLongFunction<Measurement> metric) {
     OptionalDouble logarithm =

@@ -3,10 +3,10 @@ package io.nyala.benchmarks.sidebyside;
 import java.util.List;
 
 /**
- * A ratio of CPU times that Nyala should not exceed.
+ * A performance target: an upper limit for the ratio of the CPU times of two benchmarked engines.
  *
- * @param peer the engine whose geometric mean of CPU times is divided by that of {@code
- *     baselinePeer}
+ * @param peer the engine under test. The ratio is the geometric mean of its CPU times divided by
+ *     that of {@code baselinePeer}.
  * @param maxRatio the highest acceptable ratio
  * @param goalRatio the ratio that development aims for
  */

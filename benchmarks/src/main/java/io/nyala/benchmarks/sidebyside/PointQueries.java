@@ -179,7 +179,10 @@ public final class PointQueries implements Callable<Integer> {
     }
   }
 
-  /** Measures one peer with each number of connections and each kind of text. */
+  /**
+   * Measures one engine for each number of connections, once with repeated SQL and once with
+   * distinct SQL.
+   */
   private void measure(PeerEngine peer, Connector connector, String table) throws Exception {
     try (Connection connection = connector.connect()) {
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

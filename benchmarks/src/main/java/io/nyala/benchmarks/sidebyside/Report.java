@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.ToLongFunction;
 
-/** Formats the results as Markdown. */
+/** Formats the results of a TPC-H comparison as Markdown. A peer is one of the compared engines. */
 final class Report {
   /**
    * Maximum number of engines in one table. More columns would make the lines of a table longer

@@ -21,7 +21,7 @@ final class RowFetching {
       "| | rows | rows per CPU second | µs of CPU per row: driver | engine |\n|---|---:|---:|---:|---:|\n";
 
   /**
-   * Measures one peer.
+   * Measures one engine.
    *
    * @param table the table to read completely
    * @param warmUpFetches number of reads before the measurement

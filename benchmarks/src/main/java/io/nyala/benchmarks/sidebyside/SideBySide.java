@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 
 /**
  * Runs TPC-H on several engines, one at a time, and writes a table of the median times. Each engine
- * runs all queries once to compare their results with DuckDB's, then several times to warm up, then
- * for the measured runs. The CPU time covers all processes of an engine, but not the client of
- * Nyala or Trino.
+ * first runs all queries once, and its results are compared with DuckDB's. Several warm-up runs
+ * follow, and then the measured runs. The CPU time covers all processes of an engine, but not the
+ * client of Nyala or Trino.
  */
 @Command(
     name = "run",

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Generates the TPC-H tables as text, with their columns in standard SQL. The rows equal those of
- * the sandbox.
+ * Generates the TPC-H tables as text files, and provides their column definitions in standard SQL.
+ * The rows equal those of the sandbox.
  */
 public final class TpchText {
   /** The column definitions of each table, by table name. */

@@ -263,8 +263,8 @@ final class TrinoPeer implements PeerEngine {
     if (status != 0) {
       throw new UnavailablePeerException(archive + " cannot be unpacked");
     }
-    // Trino loads every plugin that it finds, but only one is needed. All had to be unpacked,
-    // because the archive links files between plugins.
+    // Keep only the hive plugin, because Trino loads every plugin that it finds. The whole archive
+    // had to be unpacked first, because its plugins share files through links.
     Path used = Files.createDirectories(unfinished.resolve("plugin-used"));
     Path plugins = unfinished.resolve("plugin");
     Files.move(plugins.resolve("hive"), used.resolve("hive"));

@@ -40,7 +40,7 @@ public final class AdmissionQueue {
   private final int maxRunning;
   private final int maxWaiting;
 
-  // guarded by lock
+  // The fields below are guarded by lock.
   private final List<WaitingQuery> waitingQueries = new ArrayList<>();
   private final Map<Pool, Integer> runningByPool = new HashMap<>();
   private int runningCount;

@@ -10,7 +10,7 @@ public interface ClusterMembership {
 
   /**
    * Registers a listener that receives the new list of executors after each change. The listener is
-   * called on the thread that detects the change, and must not block.
+   * called on the thread that notices the change, and must not block.
    */
   Registration listen(Consumer<List<ExecutorNode>> listener);
 

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Filters the cluster membership down to the executors that answer calls. A killed process stays a
- * member for the seconds until its ZooKeeper session expires, although calls to the process fail at
- * once. An executor that does not answer is marked as a suspect. A suspect gets no new work until
- * it answers a ping or restarts under a new id. This class does not handle queries that already run
- * on a suspect. Thread-safe.
+ * A view of the cluster membership that contains only the executors that answer calls. A killed
+ * executor stays a member for several seconds, until its ZooKeeper session expires, although calls
+ * to it fail at once. An executor that does not answer is marked as a suspect. A suspect gets no
+ * new work until it answers a ping or restarts under a new id. This class does not handle queries
+ * that already run on a suspect. Thread-safe.
  */
 public final class ReachableExecutors implements ClusterMembership {
   private static final Logger LOG = LoggerFactory.getLogger(ReachableExecutors.class);

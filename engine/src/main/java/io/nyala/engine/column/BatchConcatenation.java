@@ -257,8 +257,8 @@ public final class BatchConcatenation {
   }
 
   /**
-   * Returns the start of each range when the ranges follow each other without gaps; 0 for empty
-   * ranges.
+   * Returns the start offsets of ranges with the given lengths, laid out one after another. An
+   * empty range gets the offset 0.
    */
   private static int[] computeStarts(int[] lengths) {
     int[] starts = new int[lengths.length];

@@ -24,13 +24,16 @@ final class BytesStore extends ColumnStore {
   private static final long PAGE_HEADER_BYTES = VectorSizes.of(new byte[0]);
 
   /**
-   * Number of bytes of a value that fit into a sort number (see {@link #computeSortNumbers}). The
-   * eighth byte of the sort number holds the length of the value after the common prefix, capped at
-   * 8.
+   * Number of a value's bytes that fit into a sort number, the long that represents the value
+   * during a sort (see {@link #computeSortNumbers}). The eighth byte of the sort number holds the
+   * length of the value after the common prefix, capped at 8.
    */
   private static final int SORT_NUMBER_VALUE_BYTES = 7;
 
-  /** Per row, the page number in the high half and the offset in the page in the low half. */
+  /**
+   * For each row, the page number in the upper 32 bits and the offset within the page in the lower
+   * 32 bits.
+   */
   private final LongPages addresses = new LongPages();
 
   private final IntPages lengths = new IntPages();
@@ -215,8 +218,9 @@ final class BytesStore extends ColumnStore {
   }
 
   /**
-   * Computes each sort number from the first bytes after the prefix that all rows have in common,
-   * followed by the count of these bytes.
+   * Computes a long for each row that sorts as the row's value does. The prefix that all rows have
+   * in common is skipped. The long consists of the next few bytes of the value, followed by their
+   * count.
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {

@@ -14,10 +14,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the engine's hash of rows. The hash is identical on every executor and for every
- * encoding of a column. The hash determines the slot of a row in a hash table and its partition in
- * an exchange. Hive's bucket hash is a different function, which is in the {@code semantics}
- * module.
+ * Computes the row hash that hash tables and exchanges use. The hash is identical on every executor
+ * and for every encoding of a column. The hash determines the slot of a row in a hash table and its
+ * partition in an exchange. Hive's bucket hash is a different function, which is in the {@code
+ * semantics} module.
  */
 public final class ColumnHash {
   private static final VarHandle LONG_VIEW =

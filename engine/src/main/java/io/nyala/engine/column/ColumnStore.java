@@ -144,9 +144,9 @@ public abstract sealed class ColumnStore
   }
 
   /**
-   * Computes a sort prefix for each row: a signed number that orders as the values do. Different
-   * prefixes decide the order of two values; equal prefixes do not. Prefixes of NULL rows are
-   * arbitrary.
+   * Computes a sort prefix for each row: a signed long that summarizes the value and preserves its
+   * order. If two prefixes differ, the values have the same order as their prefixes. If the
+   * prefixes are equal, the values must be compared. Prefixes of NULL rows are arbitrary.
    */
   public abstract void computeSortPrefixes(int from, int count, long[] prefixes);
 
@@ -163,8 +163,8 @@ public abstract sealed class ColumnStore
     /** Rows with equal numbers have equal values. */
     EXACT,
     /**
-     * Rows with equal numbers may have different values. Calling {@link #computeSortNumbers} for
-     * these rows alone may distinguish them.
+     * Rows with equal numbers may have different values. Calling {@link #computeSortNumbers} again
+     * for only these rows may give them different numbers.
      */
     PARTIAL,
     /** The numbers carry no information about the order. The values must be compared directly. */
@@ -205,7 +205,9 @@ public abstract sealed class ColumnStore
     ColumnHash.hashValues(DecodedColumn.of(gather(rows, count)), null, count, hashes);
   }
 
-  /** Returns an upper bound for the heap bytes that appending these rows takes. */
+  /**
+   * Returns an upper bound for the additional heap bytes that the store needs to append these rows.
+   */
   public final long growthBytes(DecodedColumn column, int count) {
     return valueGrowthBytes(column, count)
         + (column.nulls() == null ? 0 : nulls.growthBytes(size + count));

@@ -10,9 +10,9 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 
 /**
- * Estimates the size of rows when each row has its own copy of its values. A small batch can expand
- * greatly when copied, because many of its rows may share one long value, as they do after a join.
- * Code that stores or sends rows therefore copies only some of them at a time.
+ * Estimates the size of rows when each row has its own copy of its values. A batch can be much
+ * larger after a copy, because many of its rows may share one long value, for example after a join.
+ * Code that stores or sends rows therefore copies only a limited number of rows at a time.
  */
 public final class CopiedRowSize {
   private static final int FIXED_BYTES_PER_VALUE = 16;
@@ -26,8 +26,8 @@ public final class CopiedRowSize {
   private CopiedRowSize() {}
 
   /**
-   * Returns how many rows of a batch can be copied at once: at least one, and all of them unless
-   * some are wide.
+   * Returns how many rows of a batch can be copied at once without using too much memory. The
+   * result is at least 1. It is the size of the batch unless the rows contain large values.
    */
   public static int maxRowsPerCopy(VectorBatch batch, MemoryContext memory) {
     int all = Math.max(1, batch.size());

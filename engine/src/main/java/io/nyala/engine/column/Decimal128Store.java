@@ -76,8 +76,8 @@ final class Decimal128Store extends ColumnStore {
   }
 
   /**
-   * Uses the low halves as sort numbers if they alone determine the order, otherwise the high
-   * halves.
+   * Computes a long for each row that sorts as the row's value does. Uses the lower 64 bits of the
+   * decimals if these bits alone determine the order, and the upper 64 bits otherwise.
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {

@@ -9,8 +9,9 @@ import io.nyala.spi.vector.VectorBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A uniform view of a column in any encoding, so that a kernel needs only one loop. Position i of
- * the column is position {@code ids[i]} of {@code base}, or position i if {@code ids} is null.
+ * A uniform view of a column in any encoding, so that one loop can process flat, dictionary and
+ * constant vectors. Position i of the column is position {@code ids[i]} of {@code base}, or
+ * position i if {@code ids} is null.
  */
 @SuppressWarnings("ArrayRecordComponent") // a view over arrays; never compared for equality
 public record DecodedColumn(FlatVector base, int @Nullable [] ids, int size) {
@@ -36,7 +37,7 @@ public record DecodedColumn(FlatVector base, int @Nullable [] ids, int size) {
     return decoded;
   }
 
-  /** Returns the NULL flags by position of the base, or null if no position is NULL. */
+  /** Returns the NULL flags, indexed by position in {@code base}, or null if no value is NULL. */
   public boolean @Nullable [] nulls() {
     return base.nulls();
   }

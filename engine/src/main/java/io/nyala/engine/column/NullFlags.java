@@ -5,7 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of row numbers that are NULL. It takes no memory until the first NULL. Not thread-safe.
+ * The set of the rows whose value is NULL. It takes no memory until the first NULL. Not
+ * thread-safe.
  */
 final class NullFlags {
   private boolean @Nullable [] @Nullable [] pages;

@@ -76,7 +76,7 @@ final class RangeStore extends ColumnStore {
     }
   }
 
-  /** Returns whether two maps of the same size have the same entries in any order. */
+  /** Returns whether two maps of equal size contain the same entries, regardless of their order. */
   private boolean hasSameEntries(int row, DecodedColumn column, int position) {
     RangeVector base = (RangeVector) column.base();
     DecodedColumn keys = DecodedColumn.of(base.children().get(0));

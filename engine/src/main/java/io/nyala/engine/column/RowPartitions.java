@@ -4,7 +4,7 @@ import io.nyala.spi.vector.Selection;
 import io.nyala.spi.vector.VectorBatch;
 import java.util.Arrays;
 
-/** Rows of a batch sorted by the partition they belong to. */
+/** The row positions of a batch, grouped by partition. */
 public final class RowPartitions {
   private final int[] positions;
   private final int[] starts;

@@ -51,7 +51,9 @@ public final class RowStore {
     }
   }
 
-  /** Returns an upper bound for the bytes that appending these rows takes. */
+  /**
+   * Returns an upper bound for the additional heap bytes that the store needs to append these rows.
+   */
   public long growthBytes(DecodedColumn[] batch, int count) {
     long bytes = 0;
     for (int i = 0; i < columns.length; i++) {
@@ -70,8 +72,9 @@ public final class RowStore {
   }
 
   /**
-   * Returns the longest prefix of the rows {@code order[from…end-1]} that {@link #gather} can copy
-   * into one batch of at most twice the given number of bytes. Returns at least one row.
+   * Returns as many leading rows of {@code order[from…end-1]} as fit into one batch, but at least
+   * one row. Rows fit if the batch that {@link #gather} creates for them takes at most {@code 2 *
+   * bytes}.
    */
   public int[] takeRowsThatFit(int[] order, int from, int end, long bytes) {
     int[] rows = Arrays.copyOfRange(order, from, end);

@@ -16,8 +16,8 @@ final class SortPrefix {
 
   static long of(double value) {
     long bits = ColumnHash.canonicalBits(value);
-    // Inverts all bits except the sign of a negative double, so that the longs order as the doubles
-    // do.
+    // For a negative double, invert all bits except the sign bit, so that the longs have the same
+    // order as the doubles.
     return bits ^ ((bits >> 63) & Long.MAX_VALUE);
   }
 

@@ -75,8 +75,9 @@ final class TimestampStore extends ColumnStore {
   }
 
   /**
-   * Computes sort numbers from the seconds since the earliest value and the nanoseconds. If the
-   * time span is too long for both to fit into a long, uses only the seconds.
+   * Computes a long for each row that sorts as the row's timestamp does. The long combines the
+   * seconds since the earliest timestamp with the nanoseconds. If the time span is too long for
+   * both to fit, the long contains only the seconds.
    */
   @Override
   public SortNumberPrecision computeSortNumbers(int[] rows, int from, int end, long[] numbers) {

@@ -30,9 +30,9 @@ public record EngineConfig(
    * Limits, in bytes, for batches that wait between operators. The configuration keys document each
    * limit.
    *
-   * @param partialAggregation size of the groups that the first phase of an aggregation holds
+   * @param partialAggregation memory for the groups of a partial aggregation
    * @param localExchange size of the batches between two pipelines of a task
-   * @param output size of the pages that a task holds for its consumers
+   * @param output size of the pages (serialized batches) that a task buffers for its consumers
    * @param page size of the pages in the answer to one fetch; an answer has at least one page
    */
   public record Buffers(long partialAggregation, long localExchange, long output, long page) {}

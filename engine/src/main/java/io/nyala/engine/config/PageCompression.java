@@ -1,8 +1,11 @@
 package io.nyala.engine.config;
 
-/** Whether pages are compressed on their way to other processes. */
+/**
+ * Whether pages (serialized batches of rows) are compressed before they are sent to other
+ * processes.
+ */
 public enum PageCompression {
-  /** Compresses pages if the network is slower than the compression. */
+  /** Compresses pages only if the network is so slow that compression saves time. */
   AUTO,
   LZ4,
   NONE

@@ -10,16 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Resource pools: which queries share query slots and worker time, and the weight of each pool. The
- * name and the groups of a user determine the pool, so users cannot choose it. Immutable.
+ * Resource pools. The queries of a pool share its query slots and its worker time, and the pool's
+ * weight determines its share of both. The name and the groups of a user determine the pool, so
+ * users cannot choose it. Immutable.
  *
- * @param weights weight by name of a user or group, in the order in which they are looked up
+ * @param weights the weight of each pool, keyed by user or group name. A query belongs to the first
+ *     entry that matches.
  */
 public record Pools(Map<String, Integer> weights) {
   /**
    * A pool of queries that share query slots and worker time.
    *
-   * @param weight the pool gets this many times the share of a pool of weight 1
+   * @param weight relative share of the pool; a pool of weight 2 gets twice as much as a pool of
+   *     weight 1
    */
   public record Pool(String name, int weight) {
     /** The pool for work that belongs to no user. */

@@ -6,7 +6,7 @@ import io.nyala.spi.config.SiteConfiguration;
 import java.time.Duration;
 import java.util.List;
 
-/** Configuration of the coordinator's side of the engine. Immutable. */
+/** Configuration of query execution on the coordinator. Immutable. */
 public record CoordinatorConfig(
     int concurrentQueries,
     int queuedQueries,

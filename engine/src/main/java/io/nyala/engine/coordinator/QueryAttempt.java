@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to run a query: the tasks on the executors and the client that fetches the result.
- * The attempt's epoch distinguishes the output of its tasks from that of earlier attempts.
- * Thread-safe.
+ * The epoch is the number of the attempt, counted from 0. It distinguishes the output of its tasks
+ * from that of earlier attempts. Thread-safe.
  */
 final class QueryAttempt {
   /**
-   * Largest result, in bytes, that an executor may return over the control connection without
-   * delaying other calls.
+   * Largest result, in bytes, that an executor may return in its response on the control
+   * connection. A larger result would delay other calls on that connection.
    */
   private static final long MAX_INLINE_RESULT_BYTES = 128 << 10;
 
@@ -40,9 +40,9 @@ final class QueryAttempt {
   /**
    * Creates an attempt that has not started yet.
    *
-   * @param buffersWholeResult whether rows are buffered until the whole result has arrived. Queries
-   *     that write need this: their result consists of the writers' reports, and the query can be
-   *     retried until the last writer is done.
+   * @param buffersWholeResult whether rows are buffered until the whole result has arrived. The
+   *     result of a query that writes to a table is the list of written files. Buffering it keeps
+   *     the query retryable until the last writer is done.
    */
   QueryAttempt(
       int epoch,
@@ -83,7 +83,9 @@ final class QueryAttempt {
     return results.isFinished() && heldBatches.isEmpty();
   }
 
-  /** Describes a failed attempt that was followed by another one, for the query profile. */
+  /**
+   * Describes the failure of this attempt for the query profile. Used when the query is retried.
+   */
   String describeFailure(NyalaException reason) {
     return String.format(
         Locale.ROOT,
@@ -97,8 +99,8 @@ final class QueryAttempt {
   }
 
   /**
-   * Creates the tasks on all executors, then starts them. If only one executor takes part, it may
-   * return a small result with its first answer.
+   * Creates the tasks on all executors, then starts them. If only one executor takes part, that
+   * executor may return a small result in its first response.
    */
   CompletableFuture<Void> start() {
     if (remoteQueries.size() == 1) {
@@ -146,9 +148,9 @@ final class QueryAttempt {
   }
 
   /**
-   * Replaces the address in an EXECUTOR_LOST error by the executor's declared host name, because an
-   * executor that reports the loss of a peer knows only the peer's address. Also excludes the lost
-   * executor from scheduling until it answers again.
+   * Replaces the address in an EXECUTOR_LOST error by the host name of the lost executor. An
+   * executor that reports the loss of a peer can identify the peer only by address. This method
+   * also excludes the lost executor from scheduling until it answers again.
    */
   NyalaException withHostName(NyalaException error) {
     if (error.code() != ErrorCode.EXECUTOR_LOST) {

@@ -41,9 +41,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If an executor is lost, the query is retried once on the other executors. A retry requires
  * that no result row has been returned to the consumer, or that the consumer of the result can
- * discard all rows that it has received. Queries that write can be retried too: each attempt writes
- * files of its own, and only files that the writers of the successful attempt report are committed.
- * These reports are returned only after the last one has arrived.
+ * discard all rows that it has received. Queries that write can be retried too. Each attempt writes
+ * its own files, and each writer reports the files that it has written. Only the files of the
+ * successful attempt are committed. The reports are returned to the consumer only after all of them
+ * have arrived.
  *
  * <p>Thread-safe, except that only one thread at a time may read the results.
  */
@@ -243,8 +244,8 @@ public final class QueryExecution {
   }
 
   /**
-   * Ends the query, or retries it if that is possible. Ignores failures that earlier attempts
-   * report.
+   * Handles the failure of an attempt: retries the query if possible, and fails it otherwise.
+   * Ignores failures of attempts that have already been replaced.
    */
   private void onAttemptFailed(QueryAttempt failedAttempt, NyalaException error) {
     NyalaException describedError = failedAttempt.withHostName(error);
@@ -421,8 +422,8 @@ public final class QueryExecution {
   }
 
   /**
-   * The result stream. It reads from the exchange client of the current attempt, which exists once
-   * the query has started.
+   * The result stream of the query. It reads from the exchange client of the current attempt. That
+   * client exists only after the query has started.
    */
   private final class AttemptResults implements ResultStream {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();

@@ -124,8 +124,8 @@ final class RemoteQuery {
   }
 
   /**
-   * Creates the tasks on the executor. Fails if {@link #release} has been called, because tasks
-   * created after the release would never be released.
+   * Creates the tasks on the executor. Fails if {@link #release} has been called, because nothing
+   * would free tasks that are created after that call.
    */
   synchronized CompletableFuture<Void> create() {
     if (released) {
@@ -229,9 +229,9 @@ final class RemoteQuery {
   }
 
   /**
-   * Polls the status of the tasks until the query is released. It continues after all tasks have
-   * ended, because the executor drops a query whose coordinator is silent, and the client may not
-   * have fetched the whole result yet.
+   * Polls the status of the tasks until the query is released. Polling continues after all tasks
+   * have ended, because it also serves as a heartbeat. Without it, the executor would drop result
+   * rows that the client has not fetched yet.
    */
   void watch() {
     if (!releasedByExecutor) {

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ResultStream extends AutoCloseable {
   /**
-   * Returns the next batch, or null if none is available yet or all were taken.
+   * Returns the next batch, or null if none is available yet or all rows have been returned.
    *
    * @throws io.nyala.spi.error.NyalaException the failure of the query, or CANCELED
    */
   @Nullable VectorBatch poll();
 
   /**
-   * Sets the function that discards the rows that were already handed out, so that the query can be
-   * retried after its first row. Call it before the first {@link #poll}; the function runs on the
-   * thread that polls.
+   * Sets the function that discards the rows that {@link #poll} has already returned. With such a
+   * function, the query can be retried even after it has returned rows. Call it before the first
+   * {@link #poll}; the function runs on the thread that polls.
    *
    * @param retraction discards all rows and returns true, or returns false if a client may have
    *     seen one of them
@@ -31,8 +31,8 @@ public interface ResultStream extends AutoCloseable {
   CompletableFuture<Void> blocked();
 
   /**
-   * Returns whether all rows were taken. It stays false for a failed query, for which {@link #poll}
-   * throws.
+   * Returns whether {@link #poll} has returned all rows. It stays false for a failed query, for
+   * which {@link #poll} throws.
    */
   boolean isFinished();
 

@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives one partition from several producers. It keeps one fetch per producer in flight until
- * the buffer is full. Thread-safe: several drivers may poll it.
+ * Fetches the pages (serialized batches) of one output partition from several producing tasks. It
+ * keeps one fetch per producer in flight until the buffer is full. Thread-safe: several drivers may
+ * poll it.
  */
 public final class ExchangeClient implements AutoCloseable {
   /** How long the pages of a query result wait for memory before the query fails. */
@@ -119,8 +120,8 @@ public final class ExchangeClient implements AutoCloseable {
   }
 
   /**
-   * Adds the first pages of the only producer, which arrived with the answer to another call. Call
-   * it before {@link #start}.
+   * Adds pages that the producer has already sent in the response that started the query. Only for
+   * a client with a single producer. Call it before {@link #start}.
    */
   public void addInitialPages(FetchedPages first) {
     synchronized (lock) {
@@ -250,8 +251,8 @@ public final class ExchangeClient implements AutoCloseable {
   }
 
   /**
-   * Converts the failure of a call to a task on another executor. Returns the task's own error if
-   * it reported one, else an error that the executor is lost.
+   * Converts the failure of a call to a remote task into the error of the query. Returns the task's
+   * own error if the task reported one, and an EXECUTOR_LOST error otherwise.
    *
    * @param dataDescription description of the missing data, for the error message
    */
@@ -316,8 +317,8 @@ public final class ExchangeClient implements AutoCloseable {
   }
 
   /**
-   * Returns whether all pages have been received. The loss of a producer does not matter any more
-   * then.
+   * Returns whether all pages have been received. After that, the loss of a producer no longer
+   * affects the query.
    */
   public boolean hasReceivedAllPages() {
     synchronized (lock) {

@@ -16,10 +16,10 @@ public record FetchedPages(List<Page> pages, boolean finished) {
   static final FetchedPages NOTHING_YET = new FetchedPages(List.of(), false);
 
   /**
-   * Encodes the answer to a fetch of another process.
+   * Serializes this answer for a consumer in another process.
    *
-   * @param wasReadyImmediately whether the pages were available without waiting, so that the
-   *     consumer can measure the speed of the network
+   * @param wasReadyImmediately whether the pages were available without waiting,; only then can the
+   *     consumer derive the network speed from the response time
    */
   public ByteBuffer encode(boolean wasReadyImmediately) {
     long bytes = 16;

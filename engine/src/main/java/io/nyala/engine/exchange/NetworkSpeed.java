@@ -2,8 +2,9 @@ package io.nyala.engine.exchange;
 
 /**
  * Measures how fast pages arrive from another process. An answer is measured only if the producer
- * had its pages ready. The result is the fastest of the latest measurements: a slow answer may be
- * due to a busy processor, and compressing pages would make that worse. Thread-safe.
+ * had its pages ready. The speed determines whether pages are compressed. The fastest recent
+ * measurement is used, because a slow answer may be caused by a busy CPU, which compression would
+ * load further. Thread-safe.
  */
 public final class NetworkSpeed {
   /**

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the output pages of a task for each consumer until the consumer has acknowledged them. The
- * buffer is bounded: while it is full, {@link #whenNotFull} makes the task wait. A page for all
- * consumers is stored once. Consumers in other processes get several pages in one answer, because
- * the fixed cost of an answer exceeds the cost of transferring a small page. Thread-safe; futures
+ * buffer is bounded: while it is full, {@link #whenNotFull} makes the task wait. A broadcast page
+ * is stored only once. Consumers in other processes get several pages in one answer, because the
+ * fixed cost of an answer exceeds the cost of transferring a small page. Thread-safe; futures
  * complete outside of the lock.
  */
 public final class OutputBuffer implements TaskOutput {
   /**
-   * Network speed below which LZ4 compression saves time. A thread compresses about 1 GB of pages
-   * per second to half their size.
+   * Network speed below which LZ4 compression saves time. A thread compresses about 1 GB per
+   * second, and compression roughly halves the size of a page.
    */
   private static final long SLOW_NETWORK_BYTES_PER_SECOND = 200_000_000;
 
@@ -133,13 +133,13 @@ public final class OutputBuffer implements TaskOutput {
     }
   }
 
-  /** Adds a batch without lazy columns for one consumer. */
+  /** Adds a batch for one consumer. The batch must not have lazy columns. */
   public void add(int partition, VectorBatch batch) {
     List<ConsumerQueue> target = List.of(partitions.get(partition));
     add(target, target.get(0).local ? Page.of(batch) : encode(batch, target));
   }
 
-  /** Adds a batch without lazy columns for all consumers. */
+  /** Adds a batch for all consumers. The batch must not have lazy columns. */
   public void addToAll(VectorBatch batch) {
     List<ConsumerQueue> localConsumers =
         partitions.stream().filter(partition -> partition.local).toList();
@@ -188,9 +188,9 @@ public final class OutputBuffer implements TaskOutput {
 
   /**
    * Returns whether a fetch can be answered now. The first rows are delivered at once, so that the
-   * consumer has work. Later rows are collected until their size equals that of all earlier rows,
-   * or {@link #MIN_ANSWER_BYTES}. At a steady rate, a consumer therefore waits no longer than the
-   * earlier rows took to produce.
+   * consumer has work. Later rows are buffered until they are as large as all rows delivered so
+   * far, or reach {@link #MIN_ANSWER_BYTES}. At a steady rate, the wait for an answer is therefore
+   * at most the time that was spent on producing the earlier rows.
    */
   private boolean isReady(ConsumerQueue partition) {
     if (partition.pages.isEmpty()) {

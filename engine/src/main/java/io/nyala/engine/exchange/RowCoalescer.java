@@ -12,13 +12,13 @@ import java.util.List;
 /**
  * Combines small batches into larger ones, separately for each receiver. If a receiver would get
  * only a few rows of each batch, they are held back until there are enough of them to send
- * together. Held rows stay in their original arrays. {@link #flush} sends everything that is held
- * back. The rows for a receiver keep their order. Not thread-safe.
+ * together. Rows are not copied while they are held back. {@link #flush} sends everything that is
+ * held back. The rows for a receiver keep their order. Not thread-safe.
  */
 public final class RowCoalescer {
   /**
-   * If no rows are held back for a receiver, new rows are sent at once when their count is at least
-   * the batch size divided by this number.
+   * Defines the minimum size of a batch that is sent without coalescing: the full batch size
+   * divided by this number. Applies only if no rows are held back for the receiver.
    */
   private static final int MIN_BATCH_DIVISOR = 8;
 
@@ -60,14 +60,14 @@ public final class RowCoalescer {
     }
   }
 
-  /** Adds a batch without lazy columns for the first receiver. */
+  /** Adds a batch whose rows all go to receiver 0. The batch must not have lazy columns. */
   public void add(VectorBatch batch) {
     charge(batch);
     add(0, batch);
     releaseOrFlush();
   }
 
-  /** Adds a batch without lazy columns whose rows go to several receivers. */
+  /** Adds a batch whose rows go to several receivers. The batch must not have lazy columns. */
   public void add(VectorBatch batch, RowPartitions rows) {
     charge(batch);
     for (int i = 0; i < heldRows.length; i++) {
@@ -115,8 +115,8 @@ public final class RowCoalescer {
   }
 
   /**
-   * Returns the number of rows in a full batch that combines these rows with those held for the
-   * receiver.
+   * Returns the row limit of a batch that combines the new rows with the rows held back for the
+   * receiver. The limit is lower for wide rows.
    */
   private int rowsPerFullBatch(int receiverIndex, int rows, long bytes) {
     return memory.batchRows(

@@ -21,10 +21,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the output pages of a task whose output several fragments read. Each reader gets all pages
- * at its own speed. The task never waits for a reader, because one reader may wait for another, as
- * the probe side of a join waits for its build side. The first pages are kept in memory up to a
- * limit. Later pages go to disk. A page in memory is dropped when all readers have it.
+ * Buffers the output pages of a task for several plan fragments that all read the whole output.
+ * Each reader gets all pages at its own speed. The task never waits for a reader, because that
+ * could deadlock: one reader may wait for another reader, as the probe side of a join waits for its
+ * build side. The first pages are kept in memory up to a limit. Later pages go to disk. A page in
+ * memory is dropped when all readers have it.
  *
  * <pre>
  *   token   0 1 2 3 4 5 | 6 7 8 9       left of the bar: in memory; right: blocks of the spill file
@@ -34,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; futures complete outside of the lock.
  */
 public final class SharedPages implements TaskOutput {
-  /** The position in the file at which the block of a page begins. */
+  /**
+   * The offset in the spill file at which the page with the given token (sequence number) begins.
+   */
   private record DiskPosition(long token, long position) {}
 
   private static final class ReaderState {
@@ -162,8 +165,8 @@ public final class SharedPages implements TaskOutput {
   }
 
   /**
-   * Wakes waiting readers with an empty answer, so that they fetch again. The next answer may have
-   * to come from disk.
+   * Wakes waiting readers with an empty answer, so that they fetch again. The pages are not
+   * returned directly, because they may have to be read from disk.
    */
   private void wakeReaders(List<Runnable> completions) {
     for (ReaderState reader : readers) {

@@ -15,10 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows of a batch that have the same window frame, as all rows of a partition do without
- * ORDER BY. Each distinct frame is sent only once to the process that runs user-defined functions.
- * A frame can be as long as its partition, so sending it for every row could exhaust the executor's
- * memory.
+ * Finds the rows of a batch that share a window frame. For example, all rows of a partition share
+ * one frame if the window has no ORDER BY. Each distinct frame is sent only once to the process
+ * that runs user-defined functions. A frame can be as long as its partition, so sending it for
+ * every row could exhaust the executor's memory.
  */
 final class DeduplicatedFrames {
   private final int[] distinctRows;

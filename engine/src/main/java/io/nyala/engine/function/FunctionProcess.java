@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A separate process that runs user-defined functions, together with the threads that send requests
- * to it, read its replies and read its error output. An evaluation is one open call of a function,
- * identified by a number. The replies for one evaluation arrive in the order of its requests.
- * Thread-safe; only {@link #start} blocks.
+ * to it, read its replies and read its error output. An evaluation is an instance of a function
+ * call in that process; it has a numeric ID and receives many batches. The replies for one
+ * evaluation arrive in the order of its requests. Thread-safe; only {@link #start} blocks.
  */
 final class FunctionProcess {
   private static final Logger LOG = LoggerFactory.getLogger(FunctionProcess.class);
@@ -201,7 +201,7 @@ final class FunctionProcess {
         message = requests.take();
       }
     } catch (IOException e) {
-      // the reader thread also notices that the process has ended, and reports the cause
+      // The thread in readReplies() also notices that the process has ended, and reports the cause.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -36,9 +36,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pool of worker processes of a server. A query has a worker of its own for each set of jars,
- * so that ending the worker of a cancelled or hanging query affects no other query. When the query
- * ends, its worker waits for another query of the same user with the same jars.
+ * The pool of worker processes in which a server runs user-defined functions. A query has a worker
+ * of its own for each set of jars, so that ending the worker of a cancelled or hanging query
+ * affects no other query. When the query ends, its worker stays idle and can be reused by another
+ * query of the same user that needs the same jars.
  */
 public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseable {
   private static final int MAX_JAR_BYTES = 512 << 20;
@@ -301,7 +302,7 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
   }
 
   /**
-   * Returns a reference to a jar that includes a digest of its current content. Blocks.
+   * Reads a jar and returns its URI together with a digest of its current content. Blocks.
    *
    * @throws NyalaException USER_FUNCTION_FAILED if the jar cannot be read
    */

@@ -50,8 +50,8 @@ final class WorkerLease {
 
   /**
    * Sends a request after all earlier ones, even if the worker is still starting. Each request is
-   * chained to the one before it, because CompletableFuture runs several callbacks on one future in
-   * reverse order.
+   * chained to the future of the previous request. Attaching all requests to one future would not
+   * preserve their order, because CompletableFuture runs callbacks in reverse order.
    */
   synchronized CompletableFuture<ByteBuffer> request(Kind kind, int evaluation, WireWriter body) {
     CompletableFuture<ByteBuffer> reply = new CompletableFuture<>();

@@ -6,9 +6,9 @@ import io.nyala.spi.vector.VectorSizes;
 import java.util.Arrays;
 
 /**
- * Finds the groups of rows whose keys are all entries of small dictionaries. The group of each
- * combination of entries is looked up once and cached until the dictionaries change. Not
- * thread-safe.
+ * Speeds up grouping when all key columns are dictionary-encoded with small dictionaries. The group
+ * number of each combination of dictionary entries is looked up once and cached until the
+ * dictionaries change. Not thread-safe.
  */
 final class DictionaryGroups {
   private static final int MAX_COMBINATIONS = 1 << 12;
@@ -23,14 +23,14 @@ final class DictionaryGroups {
 
   private FlatVector[] dictionaries = {};
 
-  /** Per combination of entries, the group number plus 1. */
+  /** For each combination of dictionary entries, its group number plus 1. */
   private int[] groupByCombination = {};
 
   private int[] codes = {};
 
   /**
-   * Returns the number of possible combinations of entries, or 0 if each row should be looked up on
-   * its own.
+   * Returns the number of possible combinations of dictionary entries. Returns 0 if a key has no
+   * dictionary or if there are too many combinations; the caller must then look up each row.
    */
   static int countCombinations(DecodedColumn[] keys, int count) {
     long combinations = keys.length == 0 ? 0 : 1;

@@ -7,9 +7,9 @@ import io.nyala.spi.vector.Vector;
 import java.util.List;
 
 /**
- * Assigns the numbers 0, 1, 2, … to distinct keys in the order of their first appearance. NULL
- * equals NULL. All methods work on a batch at a time. One thread at a time may use a growing table.
- * Many threads may call {@link #find} once the table no longer grows.
+ * A hash table that gives each distinct key a group number: 0, 1, 2, … in the order of first
+ * appearance. NULL equals NULL. All methods work on a batch at a time. One thread at a time may use
+ * a growing table. Many threads may call {@link #find} once the table no longer grows.
  */
 public sealed interface GroupTable permits LongGroupTable, PackedGroupTable, ColumnGroupTable {
   /** Creates the implementation that is best for keys of the given types. */
@@ -42,12 +42,14 @@ public sealed interface GroupTable permits LongGroupTable, PackedGroupTable, Col
   /** Returns the keys of the given groups. */
   Vector[] keysOf(int[] groups, int count);
 
-  /** Returns an upper bound for the bytes that {@link #assign} of these rows takes. */
+  /**
+   * Returns an upper bound for the additional heap bytes that {@link #assign} needs for these rows.
+   */
   long growthBytes(DecodedColumn[] keys, int count);
 
   /**
-   * Returns an upper bound for the bytes that {@link #assign} takes for this many rows with any
-   * keys, without the contents of the keys.
+   * Returns an upper bound for the additional heap bytes that {@link #assign} needs for {@code
+   * count} rows. The bound does not include the key values themselves.
    */
   long growthBytes(int count);
 

@@ -77,9 +77,9 @@ final class LongGroupTable implements GroupTable {
   }
 
   /**
-   * Looks up each key in its first possible slot only. Writes the group number, or -1 if the key is
-   * not there. The loop has no branches, so that the processor can load the slots of many rows in
-   * parallel.
+   * Looks up each key only in its home slot, the first slot that linear probing would visit. Writes
+   * the group number, or -1 if the key is not there. The loop has no branches, so that the
+   * processor can load the slots of many rows in parallel.
    */
   private void probeHomeSlots(
       long[] values, int @Nullable [] ids, int count, int shift, int[] groups) {

@@ -13,15 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table for numbers and short strings that fit into one long together. That long is called
- * the row's code (see {@link PackedKeys}). If a new value does not fit into its bits, all groups
- * are packed again with more bits. If 64 bits are not enough, all groups move permanently to a
- * {@link ColumnGroupTable}.
+ * A hash table for keys that consist of numbers and short strings. All key columns of a row are
+ * packed into one long. That long is called the row's code (see {@link PackedKeys}). If a new value
+ * does not fit into the bits assigned to its column, all groups are packed again with more bits. If
+ * 64 bits are not enough, all groups move permanently to a {@link ColumnGroupTable}.
  */
 final class PackedGroupTable implements GroupTable {
   private static final int GROUPS_PER_STEP = 4096;
 
-  /** Largest size of a group in a {@link ColumnGroupTable}, without its keys. */
+  /**
+   * Upper bound for the bytes per group in a {@link ColumnGroupTable}, not counting the key values.
+   */
   private static final long GROUP_BYTES = 20;
 
   private static final long KEY_BYTES = 24;
@@ -99,8 +101,8 @@ final class PackedGroupTable implements GroupTable {
   }
 
   /**
-   * Packs all groups again so that the values of these rows fit, too. Returns null if 64 bits are
-   * not enough.
+   * Repacks all groups with more bits per key, so that the values of the given rows also fit.
+   * Returns null if 64 bits are not enough.
    */
   private @Nullable PackedKeys repackWider(DecodedColumn[] numbers, int count) {
     PackedKeys.Bounds bounds = new PackedKeys.Bounds(types.size());

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Packs several keys into one long, called the code of the row. Each key gets as many bits as the
- * range of its values needs, plus a few spare bits. In the bits of a key, 0 stands for NULL and 1
- * for the smallest value. Immutable.
+ * range of its values needs, plus a few spare bits. The bit field of a key contains 0 for NULL, 1
+ * for the smallest representable value, and so on. Immutable.
  */
 final class PackedKeys {
   /**
@@ -137,8 +137,9 @@ final class PackedKeys {
     for (int k = 0; k < keys; k++) {
       int width = Math.min(MAX_BITS, bits[k] + Math.min(SPARE_BITS, freeBits / keys));
       long range = Math.max(0, bounds.maxValues[k] - bounds.minValues[k]);
-      // Centers the known values in the range that the bits can hold. If the minimum overflows, the
-      // overflow cancels out when offsets are computed.
+      // Centers the known values in the range that the bits can hold. minValue may wrap around.
+      // That is harmless, because the subtraction that computes an offset wraps around in the same
+      // way.
       long room = (1L << width) - 2 - range;
       long minValue =
           bounds.minValues[k] > bounds.maxValues[k] ? 0 : bounds.minValues[k] - room / 2;
@@ -156,8 +157,8 @@ final class PackedKeys {
   }
 
   /**
-   * Converts the keys to numbers. The number of a string consists of a 1 bit followed by the
-   * string's bytes.
+   * Converts the keys to numbers. A string is encoded as a leading 1 bit followed by the string's
+   * bytes.
    *
    * @param allowsLongStrings if true, a string of more than seven bytes is converted to 0, which
    *     differs from the number of every shorter string
@@ -222,7 +223,7 @@ final class PackedKeys {
     return codes;
   }
 
-  /** Returns the numbers from which the codes were made. */
+  /** Reverses {@link #pack}: returns one column of numbers per key. */
   DecodedColumn[] unpack(long[] codes) {
     return Arrays.stream(keyBits)
         .map(layout -> DecodedColumn.of(layout.unpackValues(codes)))

@@ -1,6 +1,7 @@
 /**
- * Hash tables that number distinct keys. Aggregations use them for groups, joins for keys. Read
- * {@link io.nyala.engine.hash.GroupTable} first.
+ * Hash tables that give each distinct key an integer ID. Aggregations use them for grouping keys,
+ * and joins use them to remove duplicate join keys. Read {@link io.nyala.engine.hash.GroupTable}
+ * first.
  */
 @NullMarked
 package io.nyala.engine.hash;

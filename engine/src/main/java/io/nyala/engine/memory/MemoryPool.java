@@ -31,7 +31,7 @@ public final class MemoryPool implements MemoryContext {
   private final AtomicLong reserved = new AtomicLong();
   private final AtomicLong peak = new AtomicLong();
 
-  // guarded by this
+  // The fields below are guarded by this object's monitor.
   private long ownBytes;
   private boolean closed;
   private @Nullable Set<MemoryPool> children;
@@ -58,7 +58,10 @@ public final class MemoryPool implements MemoryContext {
     return root(name, limit, "Read fewer rows or columns, or raise the limit.");
   }
 
-  /** Creates an account below this one, with its own limit and its own remedy. */
+  /**
+   * Creates a child account with its own limit. {@code childRemedy} is the advice in the error
+   * message when that limit is reached.
+   */
   public MemoryPool child(String childName, long childLimit, String childRemedy) {
     MemoryPool child = new MemoryPool(childName, this, childLimit, childRemedy);
     synchronized (this) {
@@ -249,7 +252,7 @@ public final class MemoryPool implements MemoryContext {
     synchronized (this) {
       childAccounts = children == null ? List.of() : List.copyOf(children);
     }
-    // copies the sizes, because they may change during the sort
+    // Copy the sizes first, because other threads may change them during the sort.
     Map<MemoryPool, Long> sizes = new HashMap<>();
     childAccounts.forEach(child -> sizes.put(child, child.reserved.get()));
     sizes.entrySet().stream()

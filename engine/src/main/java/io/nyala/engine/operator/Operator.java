@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>No method blocks. An operator that cannot continue returns an incomplete future from {@link
- * #blocked}. An operator reserves memory before it allocates it. The driver checks for cancellation
- * between calls; an operator that works for a long time within one call must check for it as well.
+ * #blocked}. An operator reserves memory before it allocates it. The driver (the loop that runs the
+ * pipeline) checks for cancellation between calls; an operator that works for a long time within
+ * one call must check for it as well.
  */
 public interface Operator extends AutoCloseable {
   /** The completed future that {@link #blocked} returns if the operator can continue. */

@@ -10,7 +10,8 @@ import io.nyala.spi.session.QueryConstants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources and settings of one operator in one driver.
+ * The resources and settings of one operator in one driver. A driver is a single-threaded instance
+ * of a pipeline.
  *
  * @param memory the operator's own account; the driver closes it after the operator
  * @param spill where rows are written when memory is short; null if the operator must not spill
@@ -35,8 +36,8 @@ public record OperatorContext(
   }
 
   /**
-   * Returns the rows for the next batch: the rows {@code order[from…end-1]} of a store or, if these
-   * are wide, as many of the leading ones as fit into a batch.
+   * Chooses the rows of the next output batch from {@code order[from…end-1]}, which contains row
+   * numbers of the store. Returns as many leading rows as fit into a batch.
    */
   public int[] nextRows(RowStore rows, int[] order, int from, int end) {
     int most = Math.min(end - from, batchRows(rows.bytes(), rows.size()));

@@ -1,8 +1,9 @@
 package io.nyala.engine.operator;
 
 /**
- * Creates the operators of one plan node in one task, one per driver, and holds the state that they
- * share. Called by one thread.
+ * Creates the operators of one plan node in one task, and holds the state that these operators
+ * share. Each driver (parallel instance of the pipeline) gets its own operator. Called by one
+ * thread.
  */
 public interface OperatorFactory {
   /**

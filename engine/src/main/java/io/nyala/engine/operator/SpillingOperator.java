@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A batch of wide rows is added in parts.
- *   <li>Rows for which there is no memory wait until the rows collected before them have been
- *       written to disk.
+ *   <li>If there is no memory for a batch, the batch waits until the rows collected so far have
+ *       been spilled.
  *   <li>The operator does nothing else while it writes.
  *   <li>The end of the input is handled after the last write.
  * </ul>
@@ -49,7 +49,7 @@ public abstract class SpillingOperator implements Operator {
    */
   protected abstract boolean tryAdd(VectorBatch batch);
 
-  /** Frees the rows that have been written. Called when a write has ended. */
+  /** Frees the memory of the rows that have been spilled. Called when a write to disk has ended. */
   protected abstract void onWriteFinished();
 
   /**
@@ -106,7 +106,7 @@ public abstract class SpillingOperator implements Operator {
     return finishing;
   }
 
-  /** Returns whether rows wait until there is memory for them. */
+  /** Returns whether an input batch is waiting for memory. */
   protected final boolean hasPendingBatch() {
     return pendingBatch != null;
   }

@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A page of {@link PageCodec}, compressed with LZ4. It consists of a marker byte that no
- * uncompressed page starts with, the uncompressed length, and the compressed block.
+ * Compresses pages (batches serialized by {@link PageCodec}) with LZ4. A compressed page consists
+ * of a marker byte, the uncompressed length, and the LZ4 block. An uncompressed page never starts
+ * with the marker byte.
  */
 public final class CompressedPage {
   private static final byte LZ4_MARKER = 'L';
@@ -35,7 +36,7 @@ public final class CompressedPage {
     return length < page.length - page.length / 8 ? Arrays.copyOf(block, length) : page;
   }
 
-  /** Returns the uncompressed page, whether it was compressed or not. */
+  /** Decompresses a page. A page that is not compressed is returned unchanged. */
   static ByteBuffer decompress(byte[] bytes) {
     if (bytes.length < HEADER_BYTES || bytes[0] != LZ4_MARKER) {
       return ByteBuffer.wrap(bytes);

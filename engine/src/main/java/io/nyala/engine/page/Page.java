@@ -18,8 +18,8 @@ public sealed interface Page {
   byte[] encoded();
 
   /**
-   * Creates a page for a task in this process. Copies columns whose arrays are much larger than
-   * these rows need.
+   * Creates a page for a task in this process. A column is copied if its backing arrays are much
+   * larger than its rows need, so that the page does not retain those arrays.
    */
   static Page of(VectorBatch batch) {
     VectorBatch rows = BatchConcatenation.compact(batch);

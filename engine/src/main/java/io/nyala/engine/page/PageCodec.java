@@ -7,10 +7,11 @@ import io.nyala.spi.wire.WireWriter;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes batches in a binary form. Constant columns and small dictionaries keep their encoding.
- * Numbers take as many bytes as their range needs. The form contains neither names nor types,
- * because both sides know them. Decoding throws a {@link io.nyala.spi.error.NyalaException}
- * PROTOCOL_ERROR for bytes that no encoder produces.
+ * Serializes a batch of rows into a page, the binary form used for exchanges and spill files.
+ * Constant columns and small dictionaries keep their encoding. Numbers take as many bytes as their
+ * range needs. The form contains neither names nor types, because the writer and the reader both
+ * get them from the plan. Decoding throws a {@link io.nyala.spi.error.NyalaException}
+ * PROTOCOL_ERROR for malformed input.
  */
 public final class PageCodec {
   private static final int VERSION = 2;

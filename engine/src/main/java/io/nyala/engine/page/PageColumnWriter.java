@@ -93,7 +93,8 @@ final class PageColumnWriter {
       return values;
     }
     long[] selected = new long[count];
-    // A NULL repeats the previous value, so that NULLs do not widen the range of the numbers.
+    // The previous value is written in place of a NULL, so that NULLs do not widen the value range,
+    // which determines the bytes per value.
     long last = 0;
     for (int i = 0; i < count; i++) {
       if (nulls == null || !nulls[i]) {
@@ -104,7 +105,10 @@ final class PageColumnWriter {
     return selected;
   }
 
-  /** Writes the lengths, and then the elements of each child that the ranges refer to. */
+  /**
+   * Writes a column of arrays or maps: first the length of each row, then the referenced elements
+   * of each child vector.
+   */
   private static void writeRanges(WireWriter out, DecodedColumn column, int count) {
     ElementRanges ranges = ElementRanges.of(column, count);
     long[] lengths = new long[count];
@@ -178,7 +182,8 @@ final class PageColumnWriter {
   }
 
   /**
-   * Writes the smallest number, then the difference of each number to it in 0, 1, 2, 4 or 8 bytes.
+   * Writes numbers with frame-of-reference encoding: a base value (normally the minimum), and then
+   * each number's difference from the base in 0, 1, 2, 4 or 8 bytes.
    */
   private static void writeNumbers(WireWriter out, long[] values, int count) {
     long min = count == 0 ? 0 : Long.MAX_VALUE;

@@ -19,7 +19,10 @@ import java.util.function.BooleanSupplier;
  * driver.
  */
 public final class Driver implements AutoCloseable {
-  /** Name of the fault injection point that each batch triggers when it moves between operators. */
+  /**
+   * Name of a fault injection point for tests. The driver reaches it whenever it moves a batch
+   * between two operators.
+   */
   public static final String BATCH_FAULT = "task.batch";
 
   /** Shortest time that a driver works before it yields to other queries. */
@@ -57,13 +60,13 @@ public final class Driver implements AutoCloseable {
     return firstOpenOperator == operators.size();
   }
 
-  /** Works for about the given time, see {@link #process(long, BooleanSupplier)}. */
+  /** Runs the operators for about the given time, see {@link #process(long, BooleanSupplier)}. */
   public CompletableFuture<Void> process(long nanos) {
     return process(nanos, () -> false);
   }
 
   /**
-   * Works for about the given time.
+   * Runs the operators for about the given time.
    *
    * @param shouldYield whether another query should run first; called only after the driver has
    *     worked for a minimum time
@@ -220,8 +223,8 @@ public final class Driver implements AutoCloseable {
   }
 
   /**
-   * Adds the time of a slice to the statistics. Processor time is divided among the operators in
-   * proportion to their elapsed time.
+   * Adds the wall time and the CPU time of one time slice to the operators' statistics. Processor
+   * time is divided among the operators in proportion to their elapsed time.
    */
   private void recordTime(long[] busyNanos, long cpuNanos) {
     long total = 0;

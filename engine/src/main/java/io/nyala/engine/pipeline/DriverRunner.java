@@ -13,7 +13,9 @@ public final class DriverRunner {
   private enum State {
     QUEUED,
     RUNNING,
-    /** Woken while it was running, so it runs again at once. */
+    /**
+     * The driver was woken while it was running. It is queued again instead of starting to wait.
+     */
     RUNNING_WOKEN,
     WAITING,
     /** The driver is closed. */
@@ -81,8 +83,8 @@ public final class DriverRunner {
   }
 
   /**
-   * Queues the driver. The driver of a cancelled query goes first, because it only releases its
-   * resources.
+   * Queues the driver. The driver of a cancelled query gets priority, because its only remaining
+   * work is to release its resources.
    */
   private void submit() {
     if (driver.isCancelled()) {

@@ -7,12 +7,14 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which driver works next. Worker time is shared in three steps:
+ * The scheduling queue of the worker threads. It decides which driver runs next. Worker time is
+ * shared in three steps:
  *
  * <ol>
- *   <li>Pools with waiting drivers share the time in proportion to their weights.
- *   <li>Within a pool, queries are divided into levels by the time that they have used. Each level
- *       gets half as much time as the one above it.
+ *   <li>Resource pools with waiting drivers share the time in proportion to their weights.
+ *   <li>Within a pool, queries are divided into levels by the time that they have used. Queries
+ *       start on level 0 and move to higher levels as they use time. Each level gets half as much
+ *       time as the previous level.
  *   <li>Within a level, the query that has used the least time goes first.
  * </ol>
  *
@@ -31,7 +33,7 @@ final class FairQueue {
 
   private static final int LEVELS = LEVEL_END_NANOS.length + 1;
 
-  /** Number of pools in the map at which idle pools are removed from it. */
+  /** When the map contains this many pools, idle pools are removed before another pool is added. */
   private static final int POOL_CLEANUP_THRESHOLD = 64;
 
   private record Entry(long usedNanos, long sequence, Runnable work) implements Comparable<Entry> {
@@ -42,7 +44,7 @@ final class FairQueue {
     }
   }
 
-  /** A part of the queue that has its own share of worker time. */
+  /** A pool or a level: a part of the queue that gets its own share of worker time. */
   private static class ShareHolder {
     final double weight;
 
@@ -56,8 +58,9 @@ final class FairQueue {
     }
 
     /**
-     * Counts a new entry. A holder that was idle catches up to the virtual time {@code
-     * virtualTime}, so that it gets no credit for its idle time.
+     * Counts a new waiting entry. If this holder was idle, its weighted time is raised to at least
+     * {@code virtualTime}, the weighted time that the active holders have reached. The holder thus
+     * gets no credit for its idle time.
      */
     void addWaitingEntry(double virtualTime) {
       if (waitingCount++ == 0) {
@@ -166,7 +169,7 @@ final class FairQueue {
     return entry == null ? null : entry.work();
   }
 
-  /** Returns the number of pools that are in memory. */
+  /** Returns the number of pools that this queue currently tracks. */
   int poolCount() {
     return pools.size();
   }
@@ -187,8 +190,8 @@ final class FairQueue {
   }
 
   /**
-   * Returns the pool that has used the least time among those in which short queries wait, or null
-   * if there is none.
+   * Considers the pools that have a waiting short query, and returns the one with the least
+   * weighted time. Returns null if no short query is waiting.
    */
   private @Nullable PoolQueue nextPoolWithShortQuery() {
     PoolQueue first = null;

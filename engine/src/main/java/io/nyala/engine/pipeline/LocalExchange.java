@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes batches between the drivers of two pipelines of a task. It is bounded: sinks wait while
- * the batches in it exceed the limit. There is either one queue that all sources share, or one
- * queue per source. Thread-safe.
+ * Passes batches between the drivers of two pipelines of a task. Sinks add batches and sources take
+ * them. Sinks wait while the total size of the queued batches exceeds the limit. There is either
+ * one queue that all sources share, or one queue per source. Thread-safe.
  */
 public final class LocalExchange implements AutoCloseable {
   /**
-   * A batch with its size when it was charged. The size can change later, when a lazy column is
-   * loaded.
+   * A batch and the number of bytes that were reserved for it. The number is stored because the
+   * batch's size changes when a lazy column is loaded.
    */
   private record QueuedBatch(VectorBatch batch, long bytes) {}
 
@@ -36,7 +36,8 @@ public final class LocalExchange implements AutoCloseable {
    * Creates an empty exchange.
    *
    * @param memory a dedicated memory account, which the exchange closes
-   * @param partitioned whether each source has a queue of its own, which the sinks choose
+   * @param partitioned whether each source has its own queue, in which case a sink chooses the
+   *     queue for each batch
    */
   public LocalExchange(
       MemoryContext memory, long limitBytes, int sinks, int sources, boolean partitioned) {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last operator of a pipeline whose rows another pipeline of the same task processes. If there
+ * The last operator of a pipeline. It sends the rows to another pipeline of the same task. If there
  * are partitioning columns, it distributes the rows by their hash.
  */
 public final class LocalExchangeSink implements Operator {

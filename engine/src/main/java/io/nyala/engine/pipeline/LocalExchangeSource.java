@@ -5,9 +5,7 @@ import io.nyala.spi.vector.VectorBatch;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The first operator of a pipeline that processes the rows of another pipeline of the same task.
- */
+/** The first operator of a pipeline. It receives rows from another pipeline of the same task. */
 public final class LocalExchangeSource implements SourceOperator {
   private final LocalExchange exchange;
   private final int source;

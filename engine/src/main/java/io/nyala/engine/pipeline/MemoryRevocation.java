@@ -4,10 +4,10 @@ import io.nyala.engine.memory.MemoryPool;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Decides when the operators of a query must free memory. This happens before the limit of the
- * query or the process is reached, so that operators that cannot spill still find memory. Each
- * driver calls this class on its own thread. A driver that cannot free any memory wakes the others,
- * which may hold more. Thread-safe.
+ * Decides when the operators of a query must free memory. Operators spill before the limit of the
+ * query or the process is reached. This leaves memory for operators that cannot spill. Each driver
+ * calls this class on its own thread. A driver that cannot free any memory wakes the others, which
+ * may hold more. Thread-safe.
  */
 public final class MemoryRevocation {
   private static final long MIN_REVOCABLE_BYTES = 1 << 16;

@@ -33,7 +33,7 @@ public final class WorkerPool implements AutoCloseable {
   private final Condition workAvailable = lock.newCondition();
   private final Condition shortWorkAvailable = lock.newCondition();
 
-  // guarded by lock
+  // The fields below are guarded by lock.
   private final ArrayDeque<Runnable> urgentTasks = new ArrayDeque<>();
   private final FairQueue queue = new FairQueue();
   private int idleThreads;
@@ -71,7 +71,7 @@ public final class WorkerPool implements AutoCloseable {
     return busySince.length();
   }
 
-  /** Runs short work that does not belong to any query's share, before all other work. */
+  /** Runs a short task ahead of all queued work. Its time is not charged to any query. */
   public void execute(Runnable task) {
     lock.lock();
     try {
@@ -82,7 +82,7 @@ public final class WorkerPool implements AutoCloseable {
     }
   }
 
-  /** Queues a slice of a query's work. */
+  /** Queues one time slice of work for a query. */
   void submit(QueryTimeShare share, Runnable slice) {
     lock.lock();
     try {
@@ -113,7 +113,10 @@ public final class WorkerPool implements AutoCloseable {
     }
   }
 
-  /** Returns whether the query should let a short query run first. */
+  /**
+   * Returns whether the query should give up its thread, because it is long-running and a short
+   * query or an urgent task is waiting.
+   */
   boolean shouldYield(QueryTimeShare share) {
     return shortWorkIsWaiting && FairQueue.level(share.nanos()) > 0;
   }
@@ -164,8 +167,8 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * The loop of the watchdog thread. Starts a relief thread for waiting short work whenever a
-   * worker thread is blocked in a long call.
+   * The loop of the watchdog thread. If short queries or urgent tasks are waiting while a worker
+   * thread is stuck in a long call, it starts a relief thread to run them.
    */
   private void watch() {
     while (!closed) {

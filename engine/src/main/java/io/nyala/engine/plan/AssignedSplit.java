@@ -3,7 +3,8 @@ package io.nyala.engine.plan;
 import io.nyala.spi.source.Split;
 
 /**
- * A split and its distance from the executor that reads it.
+ * A split (a range of a file) that is assigned to an executor, and the locality of its data
+ * relative to that executor.
  *
  * @param takenOver whether the split was assigned to another task first
  */

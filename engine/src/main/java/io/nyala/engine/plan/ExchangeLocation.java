@@ -2,5 +2,5 @@ package io.nyala.engine.plan;
 
 import io.nyala.spi.rpc.RpcAddress;
 
-/** The executor on which a producing task runs. */
+/** Identifies a task that produces exchange data, and the address of its executor. */
 public record ExchangeLocation(RpcAddress executor, TaskId task) {}

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The tasks from which a task may take over splits when it has none left.
+ * Configures work stealing for a task: the other tasks from which it may take splits after it has
+ * finished its own.
  *
- * @param host the host that the task's executor declares
+ * @param host host name of the task's executor, as in HDFS block locations
  * @param rack rack of this host
  * @param lenders tasks on other executors that have many splits, keyed by the plan node id of the
  *     scan

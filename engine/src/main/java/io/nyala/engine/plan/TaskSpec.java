@@ -15,8 +15,8 @@ import java.util.Map;
  * @param splits the task's splits, keyed by the plan node id of the scan
  * @param producers tasks whose output this task reads, by fragment id
  * @param outputPartitions number of consumers
- * @param bucketConsumers the consumer of each bucket, for output by bucket; if empty, buckets are
- *     assigned to consumers in turn
+ * @param bucketConsumers for bucketed output, the index of the consuming task of each bucket; if
+ *     empty, buckets are assigned to consumers round-robin
  * @param sharing other tasks that may give splits to this one
  */
 public record TaskSpec(

@@ -19,8 +19,8 @@ public enum Counter {
   /** Compressed bytes of rows that were spilled to disk. */
   SPILLED_BYTES("spilled bytes"),
   /**
-   * Largest reservation. Values of several tasks are added, because the tasks hold their memory at
-   * the same time.
+   * Peak memory reservation, in bytes. Values of several tasks are added, because the tasks hold
+   * their memory at the same time.
    */
   PEAK_MEMORY_BYTES("peak memory"),
   SPLITS_NODE_LOCAL("node-local splits"),
@@ -35,7 +35,8 @@ public enum Counter {
   SPLITS_PRUNED("splits pruned by joins"),
   BATCHES("batches"),
   /**
-   * Physical bytes by location of their block: on the executor's host, on its rack, or elsewhere.
+   * This and the next two counters divide the physical bytes by the location of their HDFS block:
+   * on the executor's host, on its rack, or elsewhere.
    */
   NODE_LOCAL_BYTES("node-local bytes"),
   RACK_LOCAL_BYTES("rack-local bytes"),
@@ -43,11 +44,11 @@ public enum Counter {
   /** File bytes that were read from the executor's file cache instead of HDFS. */
   CACHED_BYTES("bytes from cache"),
   /**
-   * Rows with frequent keys that were joined in a task other than the one to which their hash
-   * assigns them.
+   * Rows with a skewed join key that were sent to a different task than hash partitioning would
+   * have chosen.
    */
   SPREAD_ROWS("rows of frequent keys"),
-  /** Splits taken over from another executor that would have read them later. */
+  /** Splits that were taken over from another executor by work stealing. */
   SPLITS_TAKEN_OVER("splits taken over"),
   /**
    * Rows that the first phase of an aggregation emitted without grouping, because few rows had

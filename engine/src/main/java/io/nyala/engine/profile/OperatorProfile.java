@@ -15,8 +15,8 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
   }
 
   /**
-   * Returns a redacted copy without the counters that reveal how rows are distributed, because
-   * these counters leak information about rows that a policy hides.
+   * Returns a redacted copy in which the counts of rows, output bytes and batches are 0. These
+   * counters could reveal information about rows that a security policy hides.
    *
    * @param keepsRowCount whether the number of output rows is kept; true only if it reveals nothing
    *     about hidden rows
@@ -34,9 +34,9 @@ public record OperatorProfile(int planNodeId, String name, long[] values) {
   }
 
   /**
-   * Returns whether the operator passes rows between the drivers of a task, or is a first step that
-   * each driver runs before a final step, as LocalTopN is. The number of these operators grows with
-   * the number of splits.
+   * Returns whether the operator is part of the parallelism within a task: a local exchange, or a
+   * per-driver pre-processing step such as LocalTopN. The number of these operators grows with the
+   * number of splits.
    */
   public boolean isLocal() {
     return name.startsWith("Local");

@@ -45,9 +45,9 @@ public record QueryProfile(
   }
 
   /**
-   * Returns a redacted profile for a user who is not permitted to see some plan nodes. It omits the
-   * operators of these nodes, tasks that have no other operators, and counters of other operators
-   * that reveal something about the hidden rows.
+   * Returns a redacted profile for a user who is not permitted to see some plan nodes. The
+   * operators of these nodes are omitted, and so is a task that has no operators left. In the
+   * remaining operators, counters are cleared if they would reveal something about hidden rows.
    *
    * @param hiddenNodeIds ids of the nodes to omit
    * @param nodeIdsWithoutRowCounts ids of nodes that are kept without their row counts

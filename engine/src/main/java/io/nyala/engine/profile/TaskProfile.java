@@ -26,7 +26,7 @@ public record TaskProfile(
 
   /**
    * Returns a redacted profile, see {@link QueryProfile#without}. If an operator of the task is
-   * hidden, the splits are hidden, too.
+   * hidden, the task's split counts are set to 0.
    */
   TaskProfile redact(Set<Integer> hiddenNodeIds, Set<Integer> nodeIdsWithoutRowCounts) {
     List<OperatorProfile> kept =
@@ -52,8 +52,8 @@ public record TaskProfile(
 
   /**
    * Returns the number of rows that the task has read from tables or received from other tasks.
-   * Large differences between the tasks of a fragment indicate data skew. Hidden in redacted
-   * profiles, like all counters that reveal how rows are distributed.
+   * Large differences between the tasks of a fragment indicate data skew. The result is 0 in a
+   * redacted profile.
    */
   public long receivedRows() {
     return inputRows(OperatorProfile::isSource);

@@ -3,16 +3,16 @@ package io.nyala.engine.runtimefilter;
 import java.util.Arrays;
 
 /**
- * Collects distinct numbers up to a limit. Beyond the limit it returns no numbers at all. Not
- * thread-safe.
+ * Collects distinct numbers up to a limit. Once the limit is exceeded, {@link #toArray} returns an
+ * empty array. Not thread-safe.
  */
 final class BoundedNumberSet {
   /** A set of capacity 0, which ignores all numbers. */
   static final BoundedNumberSet NONE = new BoundedNumberSet(0);
 
   /**
-   * Largest number of distinct numbers. With more of them, file readers could hardly skip any part
-   * of a file.
+   * Capacity of the set. The numbers become an IN list for file readers, and a longer list would
+   * rarely let a reader skip any part of a file.
    */
   private static final int MAX_SIZE = 32;
 

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Hive's bucket hashes of the keys of a small build side. For any number of buckets, they determine
- * which buckets can contain matching rows. Immutable.
+ * Hive's bucket hashes of the join keys of a small build side. A scan of a bucketed table uses them
+ * to skip the buckets that cannot contain a matching row. Immutable.
  */
 final class BucketHashes {
   /**

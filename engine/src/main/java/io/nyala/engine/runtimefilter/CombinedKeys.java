@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the keys of all tasks of a join into a filter for the scans of this executor. There is
- * no filter if a task cannot provide its keys or if memory is short. Thread-safe.
+ * Combines the build-side keys from all tasks of a join into one runtime filter for the scans on
+ * this executor. There is no filter if a task cannot provide its keys or if memory is short.
+ * Thread-safe.
  */
 final class CombinedKeys {
   private final RuntimeFilterSlot slot;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Converts the runtime filters of a scan to conditions for file readers. Readers compare the
  * conditions with the statistics and the Bloom filters of a file and skip parts of it. A condition
  * has the form {@code key BETWEEN 3 AND 90}, or {@code key IN (3, 17, 90)} if there are few keys.
- * Only keys that are numbers or dates give conditions, because runtime filters contain only the
- * hashes of other keys. Stateless.
+ * Conditions are created only for numeric and date keys. For other types, a runtime filter contains
+ * hashes instead of values. Stateless.
  */
 public final class KeyConditions {
   /** Adds no conditions. */
@@ -32,8 +32,8 @@ public final class KeyConditions {
   }
 
   /**
-   * Returns the scan with the conditions that are known now. Some filters arrive after the scan has
-   * started.
+   * Returns a copy of the scan with a condition for each runtime filter that is available now. Some
+   * filters arrive only after the scan has started.
    */
   public ScanSpec addTo(ScanSpec scan) {
     List<Expression> conjuncts = new ArrayList<>(scan.pushed());

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges join keys between executors for runtime filters. If a join runs on several executors,
- * each of its tasks knows only a part of the build side's keys. Each task sends its keys to all
+ * each of its tasks has only a part of the build side's keys. Each task sends its keys to all
  * executors of the query, and each executor combines them for its own scans:
  *
  * <pre>
@@ -28,8 +28,8 @@ public final class KeyExchange {
   public static final KeyExchange NONE = new KeyExchange(0, null, work -> {}, message -> {});
 
   /**
-   * Largest number of keys of all tasks together. A task with more than its share of this number
-   * sends only the range of its keys.
+   * Maximum total number of keys that the tasks of a join send. A task that exceeds its equal share
+   * of this number sends only its minimum and maximum key.
    */
   private static final int MAX_KEYS = 1 << 20;
 
@@ -95,7 +95,8 @@ public final class KeyExchange {
    * Creates the key exchange of one query on this executor.
    *
    * @param otherExecutors number of other executors
-   * @param memory account for filters and the keys that they are made from; closed by its owner
+   * @param memory memory account for the received keys and the resulting filters; the caller closes
+   *     it
    * @param workers the threads that combine received keys
    * @param sendToOthers sends a message to all other executors, where {@link #receive} reads it
    */
@@ -118,7 +119,10 @@ public final class KeyExchange {
     return new TaskContribution(key, task, type);
   }
 
-  /** Returns the slot of a filter that will contain the keys of all tasks of the join. */
+  /**
+   * Requests a runtime filter over the keys of all tasks of the join. Returns the slot (holder) in
+   * which the filter will be published.
+   */
   RuntimeFilterSlot requestFilter(Key key, DataType type, int tasks) {
     return requestedFilters
         .computeIfAbsent(

@@ -12,11 +12,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the runtime filters of a join from its build side. There is one slot per key column.
- * Every slot is completed, at the latest by {@link #close}.
+ * Creates the runtime filters of a join from its build side. Each filter is published in a {@link
+ * RuntimeFilterSlot}, one per key column. Scans wait for these slots, so {@link #close} completes
+ * every slot that is still open.
  */
 public final class KeyFilters implements AutoCloseable {
-  /** For joins whose keys no scan needs. */
+  /** Creates no filters. Used for joins whose keys no scan can use. */
   public static final KeyFilters NONE =
       new KeyFilters(
           Map.of(),
@@ -35,8 +36,8 @@ public final class KeyFilters implements AutoCloseable {
    * Creates the filter source of one join.
    *
    * @param slots receive the filters for scans of this task, keyed by the column of the build rows
-   * @param contributions contributions to filters that cover all tasks of the join, also keyed by
-   *     column
+   * @param contributions send this task's keys to all executors, for filters that combine the keys
+   *     of all tasks; also keyed by column
    * @param memory account for the filters; closed by its owner
    * @param bucketHash returns the evaluator of Hive's bucket hash for a batch with a single column
    *     of the given type
@@ -53,7 +54,7 @@ public final class KeyFilters implements AutoCloseable {
   }
 
   /**
-   * Creates the filters, as far as memory allows.
+   * Creates and publishes the filters. A filter is omitted if there is not enough memory for it.
    *
    * @param rows all rows of the build side
    */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The set of values of one join key over all build rows. Scans use it to skip probe rows that
  * cannot match. If the values are numbers in a small range, the set is a bitmap of this range.
- * Otherwise it is a Bloom filter that represents each value in a single 64-bit word (Putze,
+ * Otherwise it is a Bloom filter in which all bits of a value are in the same 64-bit word (Putze,
  * Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). Values that are not
  * numbers are represented by their hashes. NULL is never in the set. Immutable.
  */
@@ -26,12 +26,15 @@ public final class RuntimeFilter {
 
   private static final int BITS_PER_VALUE = 16;
 
-  /** Largest ratio of the range to the number of values for which a bitmap is created. */
+  /**
+   * A bitmap is used if the range of the values is less than this number times the count of the
+   * values.
+   */
   private static final int MAX_BITMAP_RANGE_PER_VALUE = 64;
 
   /**
-   * Range for which a bitmap of up to 1 MiB is always created, however few values there are,
-   * because a bitmap is much faster to query.
+   * A bitmap is always used if the range of the values is below this limit, even for few values.
+   * Such a bitmap takes at most 1 MiB and is much faster to probe than a Bloom filter.
    */
   private static final long SMALL_RANGE = 1L << 23;
 
@@ -195,7 +198,10 @@ public final class RuntimeFilter {
     return filter;
   }
 
-  /** Reads the numbers, or the hashes of values that are not numbers. */
+  /**
+   * Reads the values of a numeric column, or the hashes of the values of any other column, into
+   * {@code out}.
+   */
   static void readNumbersOrHashes(
       ColumnStore column, boolean isNumeric, int from, int count, long[] out) {
     if (isNumeric) {
@@ -245,7 +251,10 @@ public final class RuntimeFilter {
     return max;
   }
 
-  /** Returns all values if they are numbers and there are few of them, else an empty array. */
+  /**
+   * Returns the distinct values if they are numbers and few enough for an IN list. Otherwise
+   * returns an empty array.
+   */
   long[] smallValueList() {
     return smallValueSet.toArray();
   }
@@ -313,7 +322,7 @@ public final class RuntimeFilter {
       // If the subtraction overflows, the offset also fails this check.
       if (offset >= 0 && offset <= range) {
         rows[kept] = row;
-        // adds the bit instead of branching on it
+        // Add the row's bit (0 or 1) to the count, which avoids a branch.
         kept += (int) (bits[(int) (offset >>> 6)] >>> offset) & 1;
       }
     }

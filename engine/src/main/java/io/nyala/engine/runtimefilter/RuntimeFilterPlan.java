@@ -39,19 +39,19 @@ import java.util.Set;
  *   Scan(part), filtered                   Scan(part), filtered
  * </pre>
  *
- * <p>The plan follows a key from the join down to the scans. The search passes through a node if
- * filtering the node's input by the key is equivalent to filtering its output. That holds for
- * column references, group keys, both inputs of inner joins, the preserved input of other joins,
- * and exchanges.
+ * <p>This class traces each join key from the join down to the scans. The search passes through a
+ * node if filtering the node's input by the key is equivalent to filtering its output. That holds
+ * for column references, group keys, both inputs of inner joins, the preserved input of other
+ * joins, and exchanges.
  *
  * <p>A filter may only cross an exchange if it contains the keys of all build rows. That is true if
  * the join's fragment has a single task, if every task receives all build rows, or if the tasks
  * exchange their keys through the {@link KeyExchange}.
  *
- * <p>An expression ends the search, so a filter never applies to a masked column. Filters apply
- * after the conditions directly above the scan, which include row filters of the access policy. For
- * partition columns and for the bucket column of a table, a filter can also exclude whole splits
- * before they are opened.
+ * <p>The search stops at a computed column. A column mask is such a computation, so a filter never
+ * applies to a masked column. Filters apply after the conditions directly above the scan, which
+ * include row filters of the access policy. For partition columns and for the bucket column of a
+ * table, a filter can also exclude whole splits before they are opened.
  */
 public final class RuntimeFilterPlan {
   /** A plan without filters. */
@@ -79,8 +79,9 @@ public final class RuntimeFilterPlan {
    * Finds the runtime filters of a query attempt.
    *
    * @param tasks all tasks of one query attempt on this executor
-   * @param broadcast fragments that send all their rows to each task of their consumer. Their tasks
-   *     may all be on other executors, but every executor must make the same decisions.
+   * @param broadcast fragments that send all their rows to each task of their consumer. The caller
+   *     passes them separately because their tasks may all run on other executors, and every
+   *     executor must compute the same plan.
    * @param exchange exchanges keys with the query's other executors
    */
   public static RuntimeFilterPlan of(
@@ -154,7 +155,7 @@ public final class RuntimeFilterPlan {
   }
 
   /**
-   * The origin of a filter.
+   * The runtime filter that the search is carrying down towards the scans.
    *
    * @param fromOtherFragment whether the join is in a different fragment from the node that the
    *     search has reached
@@ -271,8 +272,8 @@ public final class RuntimeFilterPlan {
         // No producer runs on this executor, but scans on other executors may need the keys.
         needsKeyExchange |= producers.isEmpty() && !taskHasAllBuildRows && exchange.isEnabled();
         for (TaskSpec producer : producers) {
-          // Several fragments read the output of a shared fragment, so a filter for one reader must
-          // not apply to it.
+          // A SHARED fragment has several consumers. A filter from one consumer would drop rows
+          // that the other consumers need.
           if (producer.fragment().output().kind() != OutputRouting.Kind.SHARED) {
             found |= followIntoProducer(producer, column, from);
           }

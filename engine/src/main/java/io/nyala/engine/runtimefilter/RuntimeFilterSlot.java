@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes one filter from the join that creates it to the scans that wait for it. The slot is
- * completed once, even if there is no filter. Thread-safe.
+ * Passes one runtime filter from the join that creates it to the scans that wait for it. The slot
+ * is completed exactly once, with null if the join cannot provide a filter. Thread-safe.
  */
 public final class RuntimeFilterSlot {
   /**

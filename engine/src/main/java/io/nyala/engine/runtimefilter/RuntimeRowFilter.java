@@ -8,17 +8,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Applies the runtime filters of one scan in one driver. A filter that lets nearly all rows pass is
- * no longer used. Not thread-safe.
+ * Applies the runtime filters of one scan in one driver. A filter is disabled if it removes too few
+ * rows. Not thread-safe.
  */
 public final class RuntimeRowFilter {
   /** Keeps all rows. */
   public static final RuntimeRowFilter NONE = new RuntimeRowFilter(List.of());
 
-  /** Number of rows after which a filter that has removed few rows is no longer used. */
+  /**
+   * Number of rows that a filter must process before it can be disabled for removing too few rows.
+   */
   private static final long TRIAL_ROWS = 1 << 15;
 
-  /** Share of passing rows above which a filter is no longer used. */
+  /** A filter is disabled if more than this fraction of the rows pass it. */
   private static final double MAX_PASS_RATE = 0.85;
 
   /** A filter for a column of the scan, which the join may not have published yet. */

@@ -22,8 +22,8 @@ public final class RuntimeSplitFilter {
   public static final RuntimeSplitFilter NONE = new RuntimeSplitFilter(List.of());
 
   /**
-   * A runtime filter, which the join may not have published yet, and the property of a split that
-   * the filter is compared with.
+   * A runtime filter that applies to the partition value or to the bucket number of a split. The
+   * join may not have published the filter yet.
    */
   public sealed interface Target {
     RuntimeFilterSlot slot();

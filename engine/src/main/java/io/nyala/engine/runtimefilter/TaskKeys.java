@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The distinct keys on the build side of one task of a join. They are sent to scans that need the
- * keys of all tasks. Immutable.
+ * The distinct keys on the build side of one task of a join. Each task sends them to all executors,
+ * which combine the keys of all tasks into one runtime filter. Immutable.
  *
  * @param valuesAreKeys whether the values are the keys themselves, instead of their hashes
  * @param min the smallest value; larger than {@code max} if there are no values
@@ -48,7 +48,7 @@ record TaskKeys(boolean valuesAreKeys, long min, long max, long @Nullable [] val
     return new TaskKeys(numbers, min, max, distinct.values());
   }
 
-  /** Returns an upper bound for the heap bytes that collecting the keys of this many rows takes. */
+  /** Returns an upper bound for the heap bytes that {@link #of} needs for this many rows. */
   static long bytes(int rows, int limit) {
     return 4L * Long.BYTES * Math.min(rows, limit)
         + 2L * Long.BYTES * DistinctNumbers.INITIAL_SLOTS;

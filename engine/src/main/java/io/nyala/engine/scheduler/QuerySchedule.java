@@ -56,14 +56,14 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     return new ScheduleBuilder(plan, splits, executors, attempt).schedule();
   }
 
-  /** The state while a schedule is being computed. */
+  /** Holds the intermediate state while a schedule is computed. */
   private static final class ScheduleBuilder {
     /** Largest number of other tasks from which a task may take over splits. */
     private static final int MAX_LENDERS = 8;
 
     /**
-     * Smallest size of a task's waiting splits, in bytes, for which other tasks may take over
-     * splits. With less data, the task finishes before another task could request a split.
+     * Minimum size, in bytes, of a task's queued splits for work stealing. With less data, the task
+     * would finish before another task could request a split.
      */
     private static final long MIN_LENDABLE_BYTES = 1 << 20;
 
@@ -240,8 +240,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     }
 
     /**
-     * Returns, for each bucket, the task of the consumer to which a fragment sends it. Empty if the
-     * producer may choose the task.
+     * Returns, for each bucket of the fragment's output, the index of the consuming task. Returns
+     * an empty list if the consumer's buckets are not assigned to specific tasks.
      */
     private List<Integer> bucketConsumers(PlanFragment fragment, int consumer) {
       int[] chosen = bucketExecutors.get(consumer);
@@ -318,8 +318,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     }
 
     /**
-     * Chooses the tasks from which this task may take over splits: the next tasks in cyclic order
-     * that have enough data to read after their first split.
+     * Chooses the tasks from which this task may steal splits. It takes the tasks after this one,
+     * wrapping around at the end, and skips tasks that have little data beyond their first split.
      */
     private SplitSharing planSplitSharing(PlanFragment fragment, int index) {
       List<Integer> executorIndexes = executorsOf(fragment.id());

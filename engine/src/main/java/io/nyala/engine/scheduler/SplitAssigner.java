@@ -27,7 +27,9 @@ import java.util.stream.IntStream;
  * <p>Load is the number of bytes to read for one scan, or for scans that are joined by bucket.
  */
 public final class SplitAssigner {
-  /** Factor by which the load of an executor may exceed the average in favor of locality. */
+  /**
+   * To keep a split close to its data, an executor may get up to this multiple of the average load.
+   */
   private static final double MAX_LOAD_FACTOR = 1.25;
 
   /** Fixed cost of opening a split, expressed as a number of bytes to read. */
@@ -105,8 +107,8 @@ public final class SplitAssigner {
   }
 
   /**
-   * Returns for each executor how many bytes of the splits are near to it. Bytes on its own host
-   * count twice.
+   * Returns a locality score for each executor: the bytes of the splits that are on its rack, with
+   * bytes on its own host counted twice.
    */
   private long[] nearBytes(List<Split> splits) {
     long[] bytes = new long[executors.size()];
@@ -132,7 +134,10 @@ public final class SplitAssigner {
     return split.length() + SPLIT_OVERHEAD_BYTES;
   }
 
-  /** Returns a number that is the same in every query for the same part of a file. */
+  /**
+   * Returns the key of a split for rendezvous hashing. It depends only on the path and the offset,
+   * so it is the same in every query.
+   */
   private static long affinity(Split split) {
     return 31L * split.path().hashCode() + split.start();
   }
@@ -161,9 +166,9 @@ public final class SplitAssigner {
     }
 
     /**
-     * Assigns an item to one of the candidates. It prefers the candidate that rendezvous hashing
-     * selects among those with a load below their fair share. If there is none, it takes the
-     * candidate with the least load.
+     * Assigns an item to one of the candidates. Rendezvous hashing chooses among the candidates
+     * whose load would stay within the fair share. If there are no such candidates, the least
+     * loaded candidate is chosen.
      *
      * @param affinity number that identifies the item in every query
      * @param ignoresMaxLoad whether to assign the item even if the load of all candidates is too

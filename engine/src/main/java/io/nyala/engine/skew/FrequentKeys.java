@@ -12,29 +12,36 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the consumers of rows by the hash of their key. The rows of a frequent (skewed) join key
- * go to several consumers in turn, after those consumers have received the key's build rows. The
- * drivers of a task share this object, and each has its own {@link Sampler}. Thread-safe.
+ * Detects skewed join keys in the output of a task, and chooses the consuming task of each row.
+ * Normally the hash of the key determines the consumer. The rows of a frequent key are instead
+ * spread round-robin over several consumers, once these consumers have a copy of the key's build
+ * rows. The drivers of a task share this object, and each has its own {@link Sampler}. Thread-safe.
  */
 public final class FrequentKeys {
   /** Largest number of keys that one task spreads. */
   private static final int MAX_KEYS = 16;
 
   /**
-   * Number of refused requests after which no more keys are requested. Sorted rows, for example,
-   * produce new frequent keys all the time.
+   * After this many refused requests to spread a key, no further requests are made. Without this
+   * limit, sorted input would cause requests all the time, because its frequent keys keep changing.
    */
   private static final int MAX_REFUSALS = 64;
 
   /** Number of rows between two checks for frequent keys. */
   private static final int ROWS_PER_CHECK = 1 << 14;
 
-  /** One in this many rows is sampled. The number is prime, because rows may repeat a pattern. */
+  /**
+   * One in this many rows is sampled. A prime number is unlikely to coincide with a periodic
+   * pattern in the input.
+   */
   private static final int SAMPLE_STRIDE = 17;
 
   private static final int SLOTS = 256;
 
-  /** Smallest share of all rows that makes a key frequent, however many consumers there are. */
+  /**
+   * Lower bound for the fraction of rows that a key must have to count as frequent. It applies
+   * regardless of the number of consumers.
+   */
   private static final double MIN_FREQUENT_SHARE = 1.0 / 32;
 
   private record SpreadKey(long hash, List<Integer> tasks) {}
@@ -43,7 +50,7 @@ public final class FrequentKeys {
   private final LongFunction<CompletableFuture<List<Integer>>> requestSpreading;
   private volatile List<SpreadKey> spreadKeys = List.of();
 
-  // guarded by this
+  // The fields below are guarded by this object's monitor.
   private final Map<Long, Integer> occurrences = new HashMap<>();
   private final Set<Long> requestedKeys = new HashSet<>();
   private int refusals;
@@ -92,8 +99,8 @@ public final class FrequentKeys {
 
   /** The recent samples of one driver. Not thread-safe. */
   public final class Sampler {
-    // A Boyer-Moore majority vote in each slot: the hash of the leading candidate, and its lead in
-    // votes.
+    // Each slot runs a Boyer-Moore majority vote over the sampled keys that map to it. These arrays
+    // hold the hash of the slot's current candidate and its vote count.
     private final long[] hashes = new long[SLOTS];
     private final int[] votes = new int[SLOTS];
     private int rows;
@@ -104,7 +111,7 @@ public final class FrequentKeys {
     public int[] chooseConsumers(long[] rowHashes, int count) {
       sample(rowHashes, count);
       int[] numbers = RowPartitions.partitionNumbers(rowHashes, count, consumerCount);
-      int next = rotationOffset++; // each batch sends a spread key to the next of its tasks
+      int next = rotationOffset++; // rotates the target tasks from batch to batch
       for (SpreadKey key : spreadKeys) {
         int task = key.tasks().get(Math.floorMod(next++, key.tasks().size()));
         long hash = key.hash();

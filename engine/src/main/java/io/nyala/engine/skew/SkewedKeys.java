@@ -75,8 +75,8 @@ public final class SkewedKeys {
   }
 
   /**
-   * Returns the frequent keys for the output of a task. Null if its rows must always go to the task
-   * that their hash selects.
+   * Creates the skew detection for the output of a task. Returns null if the output does not feed a
+   * join that permits spreading; rows are then always routed by hash.
    */
   public @Nullable FrequentKeys keysOf(TaskSpec producer) {
     int consumers = producer.outputPartitions();
@@ -133,7 +133,8 @@ public final class SkewedKeys {
   /**
    * Handles a message from another executor, which asks for build rows or provides them.
    *
-   * @return the indexes of the join's tasks that have the build rows, as far as this executor knows
+   * @return the indexes of the join's tasks that have the build rows, limited to those known on
+   *     this executor
    */
   public CompletableFuture<ByteBuffer> receive(WireReader in) {
     Key key =

@@ -24,8 +24,8 @@ import java.util.Optional;
 
 /**
  * A join in which any task can process any probe row, provided that the task has the matching build
- * rows. This requires that no operator above it in its fragment relies on equal keys being in the
- * same task.
+ * rows. This requires that no operator above the join in the same fragment relies on equal keys
+ * being in the same task.
  *
  * @param fragment the fragment of the join
  * @param join its plan node id
@@ -37,7 +37,9 @@ record SpreadableJoin(int fragment, int join, List<Integer> keys) {
   }
 
   /**
-   * Returns the join that reads a fragment's rows as its probe side, if its rows can be spread.
+   * Returns the join of {@code consumer} that reads the output of {@code producer} as its probe
+   * side. Empty if there is no such join, or if the rows of one key must not be spread over several
+   * tasks.
    *
    * @param broadcast fragments that send all their rows to each task of their consumer
    */
@@ -89,7 +91,10 @@ record SpreadableJoin(int fragment, int join, List<Integer> keys) {
         : Optional.empty();
   }
 
-  /** Returns the producer's column from which a column comes, or -1 if there is none. */
+  /**
+   * Returns the index of the producer fragment's output column that a column of {@code node} passes
+   * through unchanged. Returns -1 if there is no such column.
+   */
   private static int traceToProducerColumn(PlanNode node, int column, int producer) {
     if (node instanceof Filter filter) {
       return traceToProducerColumn(filter.input(), column, producer);

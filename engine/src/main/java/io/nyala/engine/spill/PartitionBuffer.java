@@ -32,7 +32,10 @@ public final class PartitionBuffer {
     this.rows = new RowStore(types);
   }
 
-  /** Returns the bytes of a full buffer, without the batch that was added last. */
+  /**
+   * Returns the size, in bytes, at which a buffer is full. The last added batch can make the buffer
+   * exceed this size.
+   */
   public static long fullBytes(long memoryLimit) {
     return Math.max(1 << 14, Math.min(FLUSH_BYTES, memoryLimit >> 6));
   }
@@ -58,7 +61,10 @@ public final class PartitionBuffer {
     }
   }
 
-  /** Returns an upper bound for the bytes that adding this many rows of a batch takes. */
+  /**
+   * Returns an upper bound for the additional heap bytes that are needed to add this many rows of a
+   * batch.
+   */
   public long growthBytes(DecodedColumn[] columns, int count) {
     return rows.growthBytes(columns, count) + partitions.growthBytes(rows.size() + count);
   }

@@ -20,7 +20,8 @@ public final class PartitionFiles implements AutoCloseable {
   public static final int NONE = -1;
 
   /**
-   * Number of rows that are sorted by partition at a time. It bounds the memory that a write takes.
+   * Number of rows that are sorted by partition at a time. This limits the temporary memory of a
+   * write.
    */
   public static final int ROWS_PER_WRITE = 1 << 15;
 
@@ -45,7 +46,10 @@ public final class PartitionFiles implements AutoCloseable {
     return files.length;
   }
 
-  /** Returns the file of a partition. The caller may close it before the others. */
+  /**
+   * Returns the file of a partition. The caller may close this file early, while the other files
+   * stay open.
+   */
   public SpillFile file(int partition) {
     return files[partition];
   }

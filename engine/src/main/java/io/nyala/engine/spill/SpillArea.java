@@ -48,8 +48,9 @@ public final class SpillArea implements AutoCloseable {
   }
 
   /**
-   * Runs work that writes files on a spill thread. The owner of the memory that is written must not
-   * change it in the meantime. The future fails with the exception that the work throws.
+   * Runs a task that writes spill files on one of the I/O threads reserved for spilling. The caller
+   * must not modify the rows being written until the future completes. If the task throws an
+   * exception, the future fails with it.
    */
   public CompletableFuture<Void> submit(Runnable work) {
     return CompletableFuture.runAsync(work, space.threads());

@@ -7,8 +7,8 @@ import java.util.Iterator;
 import java.util.stream.IntStream;
 
 /**
- * Divides rows into the batches of a spill file. The batches are small, because a reader holds two
- * of them at a time.
+ * Divides rows into blocks, the batches in which a spill file is written and read. The batches are
+ * small, because a reader holds two of them at a time.
  */
 public final class SpillBatches {
   private static final int MAX_ROWS = 1024;
@@ -23,8 +23,8 @@ public final class SpillBatches {
   }
 
   /**
-   * Returns blocks with the rows {@code order[from…end-1]} of the store. The owner of the store
-   * must not change it in the meantime.
+   * Returns blocks with the rows {@code order[from…end-1]} of the store. The store must not be
+   * modified while the iterator is in use.
    */
   public static Iterator<VectorBatch> of(RowStore rows, int[] order, int from, int end) {
     int blockRows = rowsPerBlock(rows);

@@ -27,17 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches on disk. They are written once and can then be read in the same order any number of
- * times.
+ * A temporary file of spilled batches. The batches are written once and can then be read in the
+ * same order any number of times.
  *
- * <p>Format: a block consists of the length of the following bytes, and then, encrypted with
- * AES-GCM, the length of the page and the page compressed with LZ4. The nonce consists of the
- * number of the file in the process and the number of the block in the file. So a nonce is never
- * used twice with the same key, which exists only as long as the query.
+ * <p>Format: each batch is serialized and stored as one block. A block is a 4-byte length followed
+ * by an AES-GCM ciphertext. The plaintext contains the length of the serialized batch, followed by
+ * the batch compressed with LZ4. The nonce consists of the number of the file in the process and
+ * the number of the block in the file. A nonce is therefore never used twice with the same key.
+ * Each query has its own key, which is discarded when the query ends.
  *
  * <p>Encoding, compression and encryption happen on the spill threads. These threads take the
- * batches from an iterator. The owner of the batches' memory must not change it, and must keep it
- * reserved, until the write has ended.
+ * batches from an iterator. Until the write has ended, the caller must not modify the underlying
+ * rows and must keep their memory reserved.
  *
  * <p>Thread-safe.
  */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The services that all tasks of a process share.
  *
- * @param peers calls other executors
+ * @param peers the client for calls to other executors
  * @param spill space for spilled rows; null if queries must not spill
  * @param functions runs user-defined functions
  */
@@ -40,7 +40,10 @@ public record EngineServices(
     return queryLimit > 0 ? Math.min(queryLimit, config.queryMemory()) : config.queryMemory();
   }
 
-  /** Returns the services with the options that a query has chosen. */
+  /**
+   * Returns a copy that applies the query's batch size, buffer limits and choice of compiled or
+   * interpreted expressions.
+   */
   EngineServices forQuery(QueryRequest request) {
     return new EngineServices(
         config.withQueryLimits(
@@ -59,7 +62,7 @@ public record EngineServices(
         functions);
   }
 
-  /** Returns the services with another source of pages. */
+  /** Returns a copy that fetches exchange pages with the given fetcher. */
   EngineServices withPages(PageFetcher pageFetcher) {
     return new EngineServices(
         config,

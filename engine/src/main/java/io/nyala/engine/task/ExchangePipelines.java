@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Plans the exchanges of a task: with other tasks, and between the task's own pipelines. */
 final class ExchangePipelines {
   /**
-   * Each driver may buffer the size of an exchange buffer divided by this number, to coalesce small
-   * outputs into larger pages.
+   * To combine small outputs into larger pages, each driver may buffer up to {@code 1 /
+   * COALESCING_BUFFER_DIVISOR} of the size of an exchange buffer.
    */
   private static final int COALESCING_BUFFER_DIVISOR = 8;
 
@@ -67,8 +67,8 @@ final class ExchangePipelines {
   }
 
   /**
-   * Returns the task of a shared fragment that has the same index as this task, or an empty list if
-   * there is none.
+   * Selects the producer for a SHARED exchange, in which task i reads only from producer task i.
+   * Returns an empty list if that producer does not exist.
    */
   private List<ExchangeLocation> producerWithSameIndex(List<ExchangeLocation> producers) {
     int index = scope.spec().id().index();

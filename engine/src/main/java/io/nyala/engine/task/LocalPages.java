@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Passes pages without a remote call if producer and consumer are tasks of the same query attempt
- * in this process. Other pages are fetched from their executor. Thread-safe.
+ * Fetches pages (batches of exchanged rows) without a remote call if the producing task runs in
+ * this process and belongs to the same query attempt. Other pages are fetched from their executor.
+ * Thread-safe.
  */
 final class LocalPages implements PageFetcher {
   private final Map<TaskId, Task> tasks;

@@ -4,7 +4,7 @@ import io.nyala.spi.rpc.RpcAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls the methods of {@link TaskProtocol} that executors offer to each other. */
+/** A client for the executor-to-executor methods of {@link TaskProtocol}. */
 @FunctionalInterface
 public interface PeerCalls {
   /**

@@ -152,8 +152,8 @@ final class QueryTasks {
   }
 
   /**
-   * Lets tasks of this executor pass their rows to a consumer on the same executor without encoding
-   * them.
+   * Marks the consumer as local in the output buffers of its producers on this executor, so that
+   * they pass it rows without serializing them.
    */
   private void markLocalConsumer(TaskSpec consumer) {
     for (List<ExchangeLocation> producers : consumer.producers().values()) {
@@ -180,7 +180,7 @@ final class QueryTasks {
         .toList();
   }
 
-  /** Returns the frequent keys of joins that run on several executors. */
+  /** Returns the query's handler for data skew in joins that run on several executors. */
   SkewedKeys skewedKeys() {
     return skewedKeys;
   }
@@ -290,7 +290,7 @@ final class QueryTasks {
         task.profile());
   }
 
-  /** Returns the nanoseconds since the coordinator last called for this query. */
+  /** Returns the nanoseconds since the coordinator's last request about this query. */
   long nanosSinceLastContact(long now) {
     return now - lastContactNanos;
   }
@@ -301,7 +301,7 @@ final class QueryTasks {
   }
 
   /**
-   * Releases all resources when no driver runs any more. A query that still runs must be cancelled
+   * Releases all resources once all drivers have ended. A query that still runs must be cancelled
    * first.
    */
   CompletableFuture<QueryStatus> release() {

@@ -6,8 +6,9 @@ import io.nyala.spi.wire.WireWriter;
 import java.nio.ByteBuffer;
 
 /**
- * The answer to a call that creates and starts a query: the status and the result as far as they
- * are known when the call returns. For a small query the answer contains the whole result.
+ * The response to {@link TaskProtocol#RUN}, which creates and starts a query. It contains the
+ * status and the result rows that are available when the call returns. For a small query the answer
+ * contains the whole result.
  *
  * @param status status of the tasks
  * @param pages first pages of the result, which the executor no longer holds

@@ -35,12 +35,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs one task of a plan fragment. The task is created with all its pipelines, then started, and
  * ends when all its drivers have ended. If it fails, the whole query fails in this process: the
- * task cancels the query's token, which wakes the drivers of all tasks. Thread-safe.
+ * task triggers the query's {@link CancellationToken}, which wakes the drivers of all tasks.
+ * Thread-safe.
  */
 public final class Task {
   private static final Logger LOG = LoggerFactory.getLogger(Task.class);
 
-  /** Name of the fault injection point that the start of a task triggers. */
+  /** Name of a fault injection point for tests. A task reaches it when it starts. */
   public static final String START_FAULT = "task.start";
 
   private final TaskScope scope;
@@ -58,7 +59,7 @@ public final class Task {
    * Plans the pipelines.
    *
    * @param filters runtime filters of all the query's tasks on this executor
-   * @param skewedKeys frequent join keys of all the query's tasks on this executor
+   * @param skewedKeys handles skewed join keys for all the query's tasks on this executor
    * @param memory the task's account; its owner closes it when the query is released
    * @throws NyalaException INVALID_DECISION if a scan was not authorized; NOT_SUPPORTED if the
    *     engine lacks an operator or a function of the plan

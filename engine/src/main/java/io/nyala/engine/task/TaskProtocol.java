@@ -38,9 +38,9 @@ public final class TaskProtocol {
   public static final String CREATE = "query.create";
 
   /**
-   * Creates and starts a query on a single executor. Request: largest size of the result pages in
-   * the answer, then {@link QueryRequest}, whose last task produces the result. Answer: {@link
-   * RunResponse}.
+   * Creates and starts a query on a single executor. Request: the maximum bytes of result pages to
+   * include in the answer, followed by a {@link QueryRequest}. The last task of that request
+   * produces the result. Answer: {@link RunResponse}.
    */
   public static final String RUN = "query.run";
 
@@ -146,14 +146,14 @@ public final class TaskProtocol {
     };
   }
 
-  /** Returns the calls to other executors. */
+  /** Returns a client for calls to other executors. The calls use the DATA channel. */
   public static PeerCalls peers(Function<RpcAddress, RpcClient> clients) {
     return (executor, method, request) ->
         clients.apply(executor).call(RpcChannel.DATA, method, request.duplicate());
   }
 
   /**
-   * Returns a task of another executor from which splits can be taken over.
+   * Returns a client that steals splits from a task on another executor.
    *
    * @param borrower the task that asks for splits
    */

@@ -104,8 +104,8 @@ final class TaskScope {
   }
 
   /**
-   * Returns the number of drivers for a pipeline that can run in parallel. It is low if the query
-   * has little memory.
+   * Returns the number of drivers for a pipeline that can run in parallel. This is the number of
+   * worker threads, or less if the query has too little memory for that many drivers.
    */
   int drivers() {
     long affordable = Math.max(1, memory.effectiveLimit() / services.config().threadMemory());

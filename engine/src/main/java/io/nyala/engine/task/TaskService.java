@@ -31,13 +31,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles the calls of {@link TaskProtocol} on an executor. Only coordinators may create, start and
  * cancel queries. Other executors may make the calls that tasks need among each other, such as
- * fetching pages. A query is released if its coordinator has been silent for the orphan timeout.
- * Thread-safe.
+ * fetching pages. A query is released if no request from its coordinator has arrived within {@code
+ * nyala.engine.orphan.timeout}. Thread-safe.
  */
 public final class TaskService implements RpcHandler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskService.class);
 
-  /** How long the call that creates and starts a query waits for the end of the query. */
+  /**
+   * How long a RUN call waits for the query to finish, so that the response can contain the whole
+   * result.
+   */
   private static final Duration QUICK_QUERY_WAIT = Duration.ofMillis(50);
 
   private static final Set<String> EXECUTOR_TO_EXECUTOR_METHODS =
@@ -157,7 +160,10 @@ public final class TaskService implements RpcHandler, AutoCloseable {
         .thenApply(RunResponse::encode);
   }
 
-  /** Returns the result as far as it is available. Releases the query if the result is complete. */
+  /**
+   * Builds the response to RUN. The response contains result pages only if the query has already
+   * finished successfully. Releases the query if the result is complete.
+   */
   private CompletableFuture<RunResponse> createRunResponse(
       QueryTasks query, Task result, long maxBytes) {
     QueryStatus status = query.status();

@@ -13,9 +13,9 @@ import java.util.Set;
  * The catalog as one query sees it. The first look-up of a table pins the state of that table for
  * the rest of the query.
  *
- * <p>This interface does not check privileges: callers ask {@link
- * io.nyala.spi.security.AccessControl} about the name before they look it up. Used by one thread at
- * a time. Methods may block on the metastore.
+ * <p>This interface does not check privileges: callers check the name with {@link
+ * io.nyala.spi.security.AccessControl} before they look it up. Used by one thread at a time.
+ * Methods may block on the metastore.
  *
  * <p>All methods throw {@link NyalaException} METASTORE_ERROR if the metastore does not answer.
  */
@@ -37,7 +37,7 @@ public interface CatalogSnapshot {
 
   /**
    * Reads the metadata of an Iceberg table and pins the requested version, such as a snapshot or a
-   * branch. Only tables that this method has returned can be scanned.
+   * branch. An Iceberg table must be resolved with this method before it can be scanned.
    *
    * @throws NyalaException NOT_SUPPORTED if the metadata cannot be used; SEMANTIC_ERROR if the
    *     requested version does not exist
@@ -73,14 +73,16 @@ public interface CatalogSnapshot {
   /**
    * Checks that the metastore lets this server read the rows of a table.
    *
-   * @throws NyalaException NOT_SUPPORTED if the table needs other capabilities
+   * @throws NyalaException NOT_SUPPORTED if the metastore requires client capabilities that this
+   *     server lacks
    */
   default void requireReadable(TableSnapshot table) {}
 
   /**
    * Checks that the metastore lets this server write the rows of a table.
    *
-   * @throws NyalaException NOT_SUPPORTED if the table needs other capabilities
+   * @throws NyalaException NOT_SUPPORTED if the metastore requires client capabilities that this
+   *     server lacks
    */
   default void requireWritable(TableSnapshot table) {}
 
@@ -90,19 +92,19 @@ public interface CatalogSnapshot {
   }
 
   /**
-   * Returns the materialized views that queries may read instead of their source tables: the name
-   * of each view with the names of its sources. Does not pin any of them.
+   * Returns the materialized views that are enabled for query rewriting. Each view's name is mapped
+   * to the names of its source tables. Does not pin any of these tables.
    */
   default Map<TableName, Set<TableName>> materializedViews() {
     return Map.of();
   }
 
   /**
-   * Returns whether the rows of a materialized view equal the result of its query over the sources
-   * as this snapshot sees them.
+   * Returns whether a materialized view is up to date with respect to its source tables in this
+   * snapshot.
    *
-   * @param tolerance accepted age of the view's rows if the sources have changed since; a negative
-   *     duration accepts any age
+   * @param tolerance maximum age at which the view is still accepted although its sources have
+   *     changed; a negative duration accepts any age
    */
   default boolean isCurrent(TableSnapshot view, Duration tolerance) {
     return false;
@@ -120,7 +122,10 @@ public interface CatalogSnapshot {
    */
   List<String> tableNames(String database);
 
-  /** Returns what a write needs to know about an Iceberg table that {@link #table} has returned. */
+  /**
+   * Returns the partitioning and the row lineage setting of an Iceberg table, for planning a write.
+   * The table must come from {@link #table}.
+   */
   default IcebergLayout icebergLayout(TableSnapshot table) {
     throw new NyalaException(
         ErrorCode.NOT_SUPPORTED,

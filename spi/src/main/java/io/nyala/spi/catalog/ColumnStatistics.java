@@ -5,7 +5,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * Statistics of one column over a table or partition, as far as known.
+ * Statistics of one column over a table or partition. Unknown values are empty.
  *
  * @param low smallest value in the literal representation of {@link
  *     io.nyala.spi.expression.Expression.Literal}

@@ -28,7 +28,7 @@ public final class Histogram {
    */
   public double shareBelow(double value, boolean inclusive) {
     int parts = bounds.length - 1;
-    int part = -1; // Index of the bucket that contains the value.
+    int part = -1; // After the loop, part is the index of the bucket that contains the value.
     while (part < parts && (inclusive ? bounds[part + 1] <= value : bounds[part + 1] < value)) {
       part++;
     }

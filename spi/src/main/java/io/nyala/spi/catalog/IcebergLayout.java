@@ -3,7 +3,7 @@ package io.nyala.spi.catalog;
 import java.util.List;
 
 /**
- * The properties of an Iceberg table on which the analysis of a write depends.
+ * The properties of an Iceberg table that the planner needs for a write.
  *
  * @param partitioning the fields of the current partition spec, without those that are always NULL
  * @param hasRowLineage whether rows keep an id when they are updated or copied, as in format

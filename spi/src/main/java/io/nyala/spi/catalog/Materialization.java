@@ -7,8 +7,8 @@ import java.util.List;
  * The metadata of a materialized view, which the catalog stores in addition to the view's table.
  *
  * @param originalText the query as its creator wrote it
- * @param rewriting whether queries over the sources may read the view instead
- * @param sources the stored tables that the query reads, also through other views
+ * @param rewriting whether the planner may rewrite queries over the source tables to read this view
+ * @param sources the base tables that the view's query reads, directly or through other views
  * @param builtAt time at which the view's rows were computed
  * @param builtFrom identifies the versions of the source files and of the view's own files at the
  *     last rebuild; empty if unknown

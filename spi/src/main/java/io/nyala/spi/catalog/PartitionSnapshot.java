@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One partition of a pinned table.
+ * One partition of a table, in the state that one query sees.
  *
  * @param name {@code key=value/key=value}, percent-escaped as in the directory and the metastore
  * @param values one literal per partition column, typed as the column; {@code

@@ -3,10 +3,10 @@ package io.nyala.spi.catalog;
 import java.util.Locale;
 
 /**
- * One entry of PARTITIONED BY SPEC: the function of a column by which an Iceberg table assigns rows
- * to partitions.
+ * One entry of an Iceberg table's PARTITIONED BY SPEC clause: a function that computes a partition
+ * value from a column.
  *
- * @param column in lower case; the path to a field of a struct has dots
+ * @param column the source column in lower case; a field of a struct is written as a dotted path
  * @param size the number of buckets for BUCKET, the width for TRUNCATE, and 0 for other kinds
  */
 public record PartitionTransform(Kind kind, String column, int size) {
@@ -33,7 +33,7 @@ public record PartitionTransform(Kind kind, String column, int size) {
   /**
    * Returns the entry as it is written in PARTITIONED BY SPEC, such as {@code bucket(8, id)}.
    *
-   * @param columnText the column's name as it shall appear, for example in quotes
+   * @param columnText the column's name as it should appear in the SQL text, for example in quotes
    */
   public String toSql(String columnText) {
     if (kind == Kind.IDENTITY) {

@@ -35,15 +35,18 @@ public record StorageFormat(
   /** File formats. Each has its own reader. */
   public enum Kind {
     ORC,
-    /** LazySimpleSerDe, MultiDelimitSerDe or RegexSerDe over text lines. */
+    /**
+     * Text files that are parsed line by line with LazySimpleSerDe, MultiDelimitSerDe or
+     * RegexSerDe.
+     */
     TEXT,
-    /** OpenCSVSerde over text lines: every column reads as STRING. */
+    /** Text files that are parsed with OpenCSVSerde. Every column has the type STRING. */
     CSV,
     UNSUPPORTED,
     PARQUET,
-    /** JsonSerDe over text lines. */
+    /** Text files that are parsed line by line with JsonSerDe. */
     JSON,
-    /** The serdes of {@link #TEXT} over the values of sequence files. */
+    /** Hadoop sequence files whose values are parsed with the same serdes as {@link #TEXT}. */
     SEQUENCE,
     AVRO,
     /** RC files with ColumnarSerDe or LazyBinaryColumnarSerDe. */

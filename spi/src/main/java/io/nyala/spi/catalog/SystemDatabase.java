@@ -3,8 +3,8 @@ package io.nyala.spi.catalog;
 import java.util.Locale;
 
 /**
- * The database {@code sys}, which holds the server's system tables. It is read-only, and only
- * policies that list it by name grant access to it.
+ * The database {@code sys}, which holds the server's system tables. It is read-only. A policy
+ * grants access to it only if the policy lists it by name; wildcards do not match it.
  */
 public final class SystemDatabase {
   public static final String NAME = "sys";

@@ -38,7 +38,7 @@ public record TableSnapshot(
     parameters = Map.copyOf(parameters);
   }
 
-  /** Creates a table, or a view that stores no rows. */
+  /** Creates a snapshot of a table or a plain view, without the metadata of a materialized view. */
   public TableSnapshot(
       TableName name,
       TableKind kind,
@@ -92,15 +92,14 @@ public record TableSnapshot(
   }
 
   /**
-   * Returns whether a query has chosen a snapshot of this Iceberg table by time travel, or one of
-   * its metadata tables. In both cases {@code snapshotId} is negative and is unique within one
-   * query only.
+   * Returns whether this object represents a time-travel snapshot or a metadata table of an Iceberg
+   * table. In both cases {@code snapshotId} is negative and is unique within one query only.
    */
   public boolean isTimeTravel() {
     return snapshotId < 0;
   }
 
-  /** Returns this Iceberg table with the columns of one of its schemas. */
+  /** Returns a copy of this Iceberg table with the given columns and snapshot id. */
   public TableSnapshot withSchema(List<Column> schema, long id) {
     return new TableSnapshot(
         name,

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Statistics of a table or of some of its partitions, as far as they are known. Columns are keyed
+ * Statistics of a table or of some of its partitions. Unknown values are empty. Columns are keyed
  * by lower-case name.
  */
 public record TableStatistics(

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads and writes the tags that are kept in the parameters of a table. The parameter {@code
- * nyala.tags} holds the tags of the table, {@code nyala.tags.<column>} the tags of a column. Each
- * value is a comma-separated list of tag names.
+ * Reads and writes the classification tags for tag-based policies. The tags are stored in the
+ * parameters of a table. The parameter {@code nyala.tags} holds the tags of the table, {@code
+ * nyala.tags.<column>} the tags of a column. Each value is a comma-separated list of tag names.
  */
 public record TableTags(Map<String, String> parameters) {
   public static final String KEY = "nyala.tags";
@@ -68,7 +68,8 @@ public record TableTags(Map<String, String> parameters) {
   }
 
   /**
-   * Returns the tag parameters with further tags added to the existing ones.
+   * Returns a copy of the parameters in which the given tags are added to each column's existing
+   * tags.
    *
    * @param more the tags to add, by column
    */

@@ -12,10 +12,16 @@ public sealed interface TableVersion {
   /** A snapshot by its id, with the schema that it was written with. */
   record SnapshotId(long id) implements TableVersion {}
 
-  /** A tag, with the schema of its snapshot, or a branch, with the current schema. */
+  /**
+   * A named tag or branch. A tag is read with the schema of its snapshot, and a branch with the
+   * current schema.
+   */
   record Reference(String name) implements TableVersion {}
 
-  /** The snapshot that was current at a time, with the schema that it was written with. */
+  /**
+   * The snapshot that was current at the given time. It is read with the schema that it was written
+   * with.
+   */
   record AsOf(Instant time) implements TableVersion {}
 
   /** One of Iceberg's metadata tables, such as {@code snapshots}, instead of the table's rows. */

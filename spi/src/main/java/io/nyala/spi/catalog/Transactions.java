@@ -15,7 +15,7 @@ public enum Transactions {
    */
   FULL;
 
-  /** Reads the parameters of a table. */
+  /** Determines the kind from the parameters of a table. */
   public static Transactions of(Map<String, String> tableParameters) {
     if (!lowerCaseValue(tableParameters, "transactional").equals("true")) {
       return NONE;

@@ -1,7 +1,7 @@
 package io.nyala.spi.catalog;
 
 /**
- * An Iceberg table in the state that a query has chosen.
+ * An Iceberg table at the version (snapshot, branch or tag) that a query reads.
  *
  * @param table the table, with the columns that it had in the chosen state
  * @param hasCurrentNames whether each of these columns is still in the table under the same name.

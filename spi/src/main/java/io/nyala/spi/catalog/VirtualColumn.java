@@ -21,7 +21,10 @@ public enum VirtualColumn {
   ROW__ID,
   /** Always false, because deleted rows are never returned. */
   ROW__IS__DELETED,
-  /** Iceberg tables only: the path of the row's data file, as the manifest spells it. */
+  /**
+   * Iceberg tables only: the path of the row's data file, exactly as written in the Iceberg
+   * manifest.
+   */
   FILE__PATH,
   /** Iceberg tables only: the number of the row in its data file, counted from 0. */
   ROW__POSITION,
@@ -29,7 +32,10 @@ public enum VirtualColumn {
    * Iceberg tables only: an id that the row keeps when it is updated; NULL before format version 3.
    */
   ROW__LINEAGE__ID,
-  /** Iceberg tables only: the commit that last changed the row; NULL before format version 3. */
+  /**
+   * Iceberg tables only: the sequence number of the commit that last changed the row; NULL before
+   * format version 3.
+   */
   LAST__UPDATED__SEQUENCE__NUMBER;
 
   private static final DataType ROW_ID_TYPE =

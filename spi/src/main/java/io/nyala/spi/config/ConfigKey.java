@@ -13,10 +13,10 @@ import java.util.function.Function;
  * default, unit, range and documentation in one place. The reference page, the template of the site
  * file and the command {@code nyala config} are generated from these declarations.
  *
- * @param type name of the value's type for readers of the reference, such as text, number, or true
- *     or false
- * @param defaultText the default as it would be written in the file; empty if the key must be set
- *     where its component runs
+ * @param type the type as shown on the reference page, for example "text", "number" or "true or
+ *     false"
+ * @param defaultText the default as it would be written in the file; empty if there is no default,
+ *     so that every process that uses the key must set it
  * @param unit "ms", "bytes", "rows", … or empty
  * @param range description of the allowed values; empty if any string is allowed
  * @param documentation one or more sentences

@@ -21,7 +21,8 @@ public final class SiteConfiguration {
   /**
    * Returns the value of a key, or its default if the file does not set it.
    *
-   * @throws NyalaException INVALID_CONFIGURATION naming key, value and reason
+   * @throws NyalaException INVALID_CONFIGURATION with the key, the value and the reason in its
+   *     message
    */
   public <T> T get(ConfigKey<T> key) {
     String text = values.getOrDefault(key.name(), key.defaultText().orElse(null));

@@ -1,9 +1,9 @@
 package io.nyala.spi.error;
 
 /**
- * All errors that a client can see. Clients parse {@code sqlState} and {@code vendorCode}, so both
- * match HiveServer2's values for every error that HiveServer2 also has. Never reuse a code. Add new
- * codes at the end of their group.
+ * All errors that a client can see. Clients parse {@code sqlState} and {@code vendorCode}, so
+ * errors that also exist in HiveServer2 use HiveServer2's values. Never reuse a code. Add new codes
+ * at the end of their group.
  */
 public enum ErrorCode {
   // Codes of Hive, observed on HiveServer2 4.0.1

@@ -1,6 +1,6 @@
 package io.nyala.spi.error;
 
-/** Classifies errors by who has to act. */
+/** Classifies errors by their cause, which determines who can fix them. */
 public enum ErrorKind {
   /** The statement or a setting is wrong: the user corrects it. */
   USER,

@@ -37,12 +37,15 @@ public final class HiveErrors {
     return withCause(parse(text), cause);
   }
 
-  /** Creates a semantic error for which Hive has no number of its own. */
+  /** Creates a semantic error with Hive's generic vendor code, 40000. */
   public static NyalaException semantic(String text) {
     return semantic(ErrorCode.SEMANTIC_ERROR, text);
   }
 
-  /** Creates a semantic error. The message shows the vendor code if it is one of Hive's numbers. */
+  /**
+   * Creates a semantic error. If the vendor code is one of Hive's specific error numbers (10000 to
+   * 39999), the message contains it as {@code [Error n]}.
+   */
   public static NyalaException semantic(ErrorCode code, String text) {
     boolean numbered = code.vendorCode() >= 10_000 && code.vendorCode() < 40_000;
     String number = numbered ? "[Error " + code.vendorCode() + "]: " : "";
@@ -53,14 +56,17 @@ public final class HiveErrors {
     return withCause(semantic(code, text), cause);
   }
 
-  /** Creates a semantic error whose vendor code Hive does not show in the message. */
+  /**
+   * Creates a semantic error without {@code [Error n]} in the message, for cases in which Hive
+   * omits it.
+   */
   public static NyalaException unnumberedSemantic(ErrorCode code, String text) {
     return new NyalaException(code, "SemanticException " + text);
   }
 
   /**
-   * Creates a semantic error that Hive wraps in a second one, so that the exception name appears
-   * twice in the message.
+   * Creates a semantic error in the form that results when Hive wraps one SemanticException in
+   * another. The exception name appears twice in the message.
    */
   public static NyalaException wrappedSemantic(String text) {
     return semantic("org.apache.hadoop.hive.ql.parse.SemanticException: " + text);
@@ -81,7 +87,10 @@ public final class HiveErrors {
     return new NyalaException(ErrorCode.INVALID_SETTING, WHILE_PROCESSING + text);
   }
 
-  /** Creates the error of a DDL task whose return code is the vendor code. */
+  /**
+   * Creates an error in the format of Hive's DDLTask. The "return code" in the message is the
+   * vendor code of {@code code}.
+   */
   public static NyalaException ddlTask(ErrorCode code, String text) {
     return task(code, code.vendorCode(), DDL_TASK, text);
   }
@@ -91,8 +100,8 @@ public final class HiveErrors {
   }
 
   /**
-   * Creates the error of a DDL task whose message shows Hive's general return code, 40000, instead
-   * of the vendor code of {@code code}.
+   * Like {@link #ddlTask(ErrorCode, String)}, but the "return code" in the message is Hive's
+   * generic 40000.
    */
   public static NyalaException generalDdlTask(ErrorCode code, String text) {
     return task(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK, text);
@@ -102,23 +111,28 @@ public final class HiveErrors {
     return withCause(generalDdlTask(code, text), cause);
   }
 
-  /** Creates the error of the task that moves the files of LOAD DATA. */
+  /** Creates an error in the format of Hive's MoveTask, which moves the files of LOAD DATA. */
   public static NyalaException moveTask(ErrorCode code, String text) {
     return task(code, code.vendorCode(), "hive.ql.exec.MoveTask", text);
   }
 
-  /** Creates the error of the task that stores the statistics of a column. */
+  /**
+   * Creates an error in the format of Hive's ColumnStatsUpdateTask, which stores column statistics.
+   */
   public static NyalaException columnStatisticsTask(ErrorCode code, String text) {
     return task(code, code.vendorCode(), "hive.ql.exec.ColumnStatsUpdateTask", text);
   }
 
-  /** Formats an exception of the metastore, given by its simple class name, as Thrift prints it. */
+  /**
+   * Formats a metastore exception in the way that Thrift prints it. {@code exception} is the simple
+   * name of the exception class.
+   */
   public static String metastoreText(String exception, String message) {
     return exception + "(message:" + message + ")";
   }
 
   /**
-   * Creates a denial by a policy.
+   * Creates the error for a request that an access policy denies.
    *
    * @param text continues the sentence after the user's name, as in "may not …"
    */
@@ -132,14 +146,17 @@ public final class HiveErrors {
   }
 
   /**
-   * Returns the text for {@link #accessDenied} that states which privilege is missing on which
+   * Returns the {@code text} argument of {@link #accessDenied} for a missing privilege on an
    * object.
    */
   public static String lacksPrivilege(Object privilege, Object object) {
     return "does not have [" + privilege + "] privilege on [" + object + "]";
   }
 
-  /** Returns the sentence of a denial. Denials by HDFS have no exception name before it. */
+  /**
+   * Returns the "Permission denied" sentence without the exception name that {@link #accessDenied}
+   * puts before it. Denials by HDFS use this form.
+   */
   public static String denial(String user, String text) {
     return PERMISSION_DENIED + ": user [" + user + "] " + text;
   }

@@ -43,8 +43,8 @@ public final class NyalaException extends RuntimeException {
 
   /**
    * Returns the name of the view or policy whose expression failed, as set by the planner. Empty
-   * for errors of the statement's own expressions and for all other errors. If it is not empty, the
-   * message may hold values that the user may not see.
+   * for all other errors, including errors in the statement's own expressions. If it is not empty,
+   * the message may hold values that the user may not see.
    */
   public String origin() {
     return origin;

@@ -3,7 +3,9 @@ package io.nyala.spi.error;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Finds the name that a misspelt name probably stands for, for "did you mean" messages. */
+/**
+ * Finds the name that the user probably meant when a name is misspelt, for "did you mean" messages.
+ */
 public final class SimilarNames {
   private static final int MAX_EDITS = 2;
 

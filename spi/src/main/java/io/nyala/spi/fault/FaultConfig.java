@@ -24,7 +24,10 @@ public final class FaultConfig {
               + " fail, hang, slow and oom. With @<n> the fault happens at the n-th call only."
               + " Needs nyala.testing.enabled.");
 
-  /** All keys of this class, for the check of site files and for the reference page. */
+  /**
+   * All configuration keys of this class. The list is used to detect unknown keys in the site file
+   * and to generate the configuration reference.
+   */
   public static final List<ConfigKey<?>> KEYS = List.of(TESTING, FAULTS);
 
   private FaultConfig() {}

@@ -4,8 +4,8 @@ import io.nyala.spi.session.CancellationToken;
 
 /**
  * Named places in the code where tests inject failures, hangs and delays. Production runs with
- * {@link #NONE}, whose calls the JIT compiler removes. A daemon uses an active set only if its site
- * file configures one, see {@link FaultConfig}.
+ * {@link #NONE}, whose calls the JIT compiler removes. A daemon injects faults only if its site
+ * file configures them, see {@link FaultConfig}.
  */
 @FunctionalInterface
 public interface FaultPoints {
@@ -15,8 +15,8 @@ public interface FaultPoints {
   void reach(String name);
 
   /**
-   * Marks that execution has reached the point on behalf of a query. If the point blocks, it
-   * returns when the query is cancelled, like every other operation of a query.
+   * Marks that execution has reached the point on behalf of a query. If the injected fault blocks,
+   * cancelling the query ends the wait.
    */
   default void reach(String name, CancellationToken cancellation) {
     reach(name);

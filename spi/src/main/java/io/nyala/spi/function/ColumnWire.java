@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The binary form in which a server process and its function workers exchange columns. A column
- * starts with a flag that is true if it has NULLs. In that case one null flag of one byte per row
- * follows. Then come the values of all rows, encoded by physical kind. Both processes run the same
- * version on one machine, so the format favours speed and simplicity over size.
+ * starts with a flag that is true if it has NULLs. If so, one byte per row follows, which indicates
+ * whether that row is NULL. The values of all rows come last, encoded by physical kind. Both
+ * processes run the same version on one machine, so the format favours speed and simplicity over
+ * size.
  */
 public final class ColumnWire {
   private static final int LONG_BYTES = 8;

@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 /**
  * A call of a user-defined function in a plan.
  *
- * @param arguments columns of the input, or literals, because some functions require constant
- *     arguments
+ * @param arguments column references or literals. Literals are kept as such because some functions
+ *     require constant arguments.
  * @param condition a BOOLEAN column of the input. The call is evaluated only for rows where the
  *     column is true; other rows get NULL. If no column is given, every row is evaluated. For
  *     {@link UserFunctionKind#AGGREGATE} the column marks the last row of a group instead.

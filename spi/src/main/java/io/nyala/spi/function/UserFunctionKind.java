@@ -18,8 +18,9 @@ public enum UserFunctionKind {
   TABLE,
   /**
    * An aggregate function over a window frame. The first argument of each row is an array of
-   * structs, whose elements are the rows of the frame. The other arguments repeat the constant
-   * arguments of the original call; arguments that are not constant are replaced by VOID.
+   * structs, whose elements are the rows of the frame. The arguments of the original call follow,
+   * so that the function can inspect its constants. Each non-constant argument among them is
+   * replaced by a VOID placeholder.
    */
   FRAME_AGGREGATE;
 

@@ -22,10 +22,11 @@ public interface UserFunctionWorkers {
   UserFunctionWorkers OFF = new RefusingWorkers();
 
   /**
-   * The result that a function's class declares for a call.
+   * The result type and the properties that a function's class declares for a call.
    *
    * @param deterministic whether equal arguments give equal values
-   * @param results one type; several for {@link UserFunctionKind#TABLE}, with their names
+   * @param results the result type, or for {@link UserFunctionKind#TABLE} the type of each result
+   *     column; {@code names} contains the names of these columns
    */
   record Signature(
       UserFunctionKind kind, boolean deterministic, List<DataType> results, List<String> names) {
@@ -72,7 +73,7 @@ public interface UserFunctionWorkers {
    *
    * @param kind distinguishes calls of an aggregate function with and without DISTINCT; ignored for
    *     other functions
-   * @param arguments literals, and column references, of which only the type matters
+   * @param arguments literals or column references; for a column reference only the type is used
    * @throws io.nyala.spi.error.NyalaException USER_FUNCTION_FAILED with the message of the class
    */
   Signature signature(
@@ -84,8 +85,8 @@ public interface UserFunctionWorkers {
       CancellationToken cancellation);
 
   /**
-   * Starts the evaluation of a scalar call. Does not block; a failure to start is reported with the
-   * first value.
+   * Starts the evaluation of a scalar call. Does not block; a failure to start is reported through
+   * the future of the first batch.
    *
    * @param user the user on whose behalf the query runs
    * @param zone the session's time zone, in which TIMESTAMP WITH LOCAL TIME ZONE values are passed

@@ -34,8 +34,8 @@ public record WorkerMessage(Kind kind, int evaluation, ByteBuffer body) {
     /** ⇨ The bytes of a jar. ⇦ Empty. */
     JAR,
     /**
-     * ⇦ The worker is ready. The body holds its process id and whether it could install its
-     * restrictions on the code of functions.
+     * ⇦ The worker is ready. The body holds its process id and whether it could install the
+     * security restrictions for user code.
      */
     READY,
     /**
@@ -48,7 +48,7 @@ public record WorkerMessage(Kind kind, int evaluation, ByteBuffer body) {
     /** ⇨ Row count and argument columns. ⇦ The column of results. */
     ROWS,
     /**
-     * ⇨ No more rows follow. ⇦ Empty, or a notice that the function has results that it has not
+     * ⇨ No more rows follow. ⇦ Empty, or an error if the function has results that it has not
      * returned yet.
      */
     END,

@@ -11,8 +11,8 @@ public interface MemoryContext extends AutoCloseable {
   /**
    * Reserves bytes in this account and in all its ancestors.
    *
-   * @throws io.nyala.spi.error.NyalaException MEMORY_LIMIT naming the account, the limit and the
-   *     request; nothing is reserved in that case
+   * @throws io.nyala.spi.error.NyalaException MEMORY_LIMIT with the account, its limit and the
+   *     requested size in the message; nothing is reserved in that case
    */
   void reserve(long bytes);
 
@@ -38,7 +38,7 @@ public interface MemoryContext extends AutoCloseable {
     }
   }
 
-  /** Returns the bytes that are reserved in this account and its descendants. */
+  /** Returns the number of bytes that are reserved in this account and its descendants. */
   long reservedBytes();
 
   /**

@@ -1,6 +1,6 @@
 package io.nyala.spi.plan;
 
-/** Determines on how many tasks, and where, a fragment runs. */
+/** Determines how many tasks a plan fragment has, and on which executors they run. */
 public enum Distribution {
   /**
    * One task on every executor that was assigned splits. All table scans of the fragment share
@@ -17,8 +17,9 @@ public enum Distribution {
   /**
    * Colocated execution: one task on each executor that was assigned buckets. All splits of a
    * bucket are read by the same task. If the tables of the fragment have different numbers of
-   * buckets, the buckets are matched by the greatest common divisor of these numbers. Rows of an
-   * {@link OutputRouting.Kind#BUCKET} exchange go to the task that has their bucket.
+   * buckets, their bucket numbers are matched modulo the greatest common divisor of the bucket
+   * counts. Rows of an {@link OutputRouting.Kind#BUCKET} exchange go to the task that has their
+   * bucket.
    */
   BUCKETS
 }

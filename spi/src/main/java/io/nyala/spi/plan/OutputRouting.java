@@ -19,7 +19,10 @@ public record OutputRouting(Kind kind, List<Integer> columns, List<DataType> typ
     types = List.copyOf(types);
   }
 
-  /** Sends all rows to several fragments. */
+  /**
+   * Creates the routing for output that several fragments read in full. {@code readers} is the
+   * number of these fragments.
+   */
   public static OutputRouting shared(int readers) {
     return new OutputRouting(Kind.SHARED, List.of(), List.of(), readers);
   }
@@ -28,7 +31,9 @@ public record OutputRouting(Kind kind, List<Integer> columns, List<DataType> typ
   public enum Kind {
     /** Sends all rows to the single task of the consuming fragment, or to the coordinator. */
     GATHER,
-    /** Distributes rows by the engine's internal hash of the columns. */
+    /**
+     * Distributes rows by Nyala's own hash of the columns, which differs from Hive's bucket hash.
+     */
     HASH,
     /** Sends every row to every task. */
     BROADCAST,
@@ -42,8 +47,8 @@ public record OutputRouting(Kind kind, List<Integer> columns, List<DataType> typ
     BUCKET,
     /**
      * Sends all rows to several consuming fragments, see {@link PlanNode.ExchangeSource#reader}.
-     * The rows of a task go to the task with the same number in each of these fragments, so they do
-     * not leave the executor.
+     * The rows of task i go to task i of each consuming fragment, so they do not leave the
+     * executor.
      */
     SHARED
   }

@@ -18,8 +18,8 @@ import java.util.HashSet;
  * unknown nodes, invalid lengths and too deep nesting.
  *
  * <p>Increase {@link #VERSION} with every change of the binary form and with every change of what
- * an existing plan means. A new enum constant counts as such a change unless it is the last of its
- * enum.
+ * an existing plan means. Enums are encoded by ordinal, so adding a constant anywhere but at the
+ * end is such a change.
  */
 public final class PlanCodec {
   /** Version of the binary form; the first byte of every message. */

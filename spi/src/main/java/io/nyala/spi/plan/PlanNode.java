@@ -77,8 +77,8 @@ public sealed interface PlanNode {
    *
    * @param mergeKeys if not empty, each source is sorted by these keys and the sorted sources are
    *     merged
-   * @param reader index, from 0, among the readers of a {@code SHARED} fragment; empty for other
-   *     fragments
+   * @param reader if the source fragment has {@code SHARED} output, the index (from 0) of this node
+   *     among its consumers; otherwise empty
    */
   record ExchangeSource(
       int id,
@@ -151,9 +151,9 @@ public sealed interface PlanNode {
   }
 
   /**
-   * Groups rows by columns. The output has the group keys in order. After them follows, for each
-   * call, its result (SINGLE, FINAL) or all columns of its intermediate state (PARTIAL). Without
-   * keys, SINGLE and FINAL produce exactly one row.
+   * Groups rows by columns. The output starts with the group keys. In a SINGLE or FINAL step, one
+   * result column per call follows. In a PARTIAL step, the columns of each call's intermediate
+   * state follow. Without keys, SINGLE and FINAL produce exactly one row.
    */
   record Aggregate(
       int id,
@@ -331,8 +331,9 @@ public sealed interface PlanNode {
   }
 
   /**
-   * Returns a row for each element of an array or entry of a map. The output has the input columns,
-   * then the element's number from 0 (INT) if {@code numbered}, then the element, or key and value.
+   * Returns a row for each element of an array or entry of a map. The output starts with the input
+   * columns. If {@code numbered} is true, an INT column with the element's index (from 0) follows.
+   * The last columns are the array element, or the map key and the map value.
    *
    * @param column the array or map
    * @param keepsEmpty whether an input row without elements is kept, with NULLs in the added
@@ -452,8 +453,8 @@ public sealed interface PlanNode {
 
   /**
    * Writes the input rows to files, or only gathers their statistics. The output is one BINARY
-   * column with the reports that the coordinator commits; {@link SinkReportCodec} describes its
-   * form.
+   * column that describes the written files and the statistics, which the coordinator then commits;
+   * {@link SinkReportCodec} describes its form.
    */
   record TableWrite(int id, PlanNode input, WriteSpec write) implements PlanNode {
     @Override

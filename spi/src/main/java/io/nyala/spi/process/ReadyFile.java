@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Announces that a process is ready to serve. It writes a JSON object to the file whose path the
- * launcher passed in the system property {@value #PROPERTY}, and a line to standard output. The
- * main thread of each daemon calls this once, after the ports of the daemon accept connections.
+ * Announces that a process is ready to serve. It prints a line to standard output and writes a JSON
+ * object to a file. The launcher passes the path of that file in the system property {@value
+ * #PROPERTY}. The main thread of each daemon calls this once, after the ports of the daemon accept
+ * connections.
  */
 public final class ReadyFile {
   /**
@@ -27,8 +28,8 @@ public final class ReadyFile {
 
   /**
    * @param name the process's name, such as {@code coordinator}
-   * @param endpoints addresses by the name of the endpoint, for example {@code thrift} to {@code
-   *     localhost:10000}
+   * @param endpoints the address of each endpoint, keyed by its name; for example, {@code thrift}
+   *     maps to {@code localhost:10000}
    */
   public ReadyFile(String name, Map<String, String> endpoints) {
     this.name = requireNonNull(name);

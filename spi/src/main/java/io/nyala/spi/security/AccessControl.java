@@ -4,8 +4,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Decides which user may do what. It is the only authority: every access to data or metadata is
- * checked here.
+ * Decides which user may do what. Every access to data or metadata is checked here.
  *
  * <p>Callers check access to an object by name before they look up whether it exists, so that a
  * forbidden object gets the same answer whether it exists or not.
@@ -24,8 +23,9 @@ public interface AccessControl {
   void require(AccessContext context, Collection<AccessRequest> requests);
 
   /**
-   * Returns whether {@link #require} would allow a request, without an audit record. Intended for
-   * the many files and directories below a location for which access was already requested.
+   * Returns whether {@link #require} would allow a request, without an audit record. Use it to
+   * check the individual files and directories below a location, after {@link #require} has checked
+   * and audited the location itself.
    */
   boolean isAllowed(AccessContext context, AccessRequest request);
 
@@ -37,7 +37,7 @@ public interface AccessControl {
 
   /**
    * Returns the elements of {@code objects} for which {@link #isVisible} is true, in their order.
-   * One call serves a whole listing.
+   * Use it to filter a whole listing with one call.
    */
   <T extends SecurableObject> List<T> visible(AccessContext context, List<T> objects);
 
@@ -59,21 +59,24 @@ public interface AccessControl {
   }
 
   /**
-   * Returns the tag-based policies, for tags that are kept in the catalog instead of the policy
-   * store.
+   * Returns the evaluator that applies tag-based policies to tags in table parameters. Tags in the
+   * policy store are handled by the other methods.
    */
   default TagPolicies tags() {
     return TagPolicies.NONE;
   }
 
-  /** Returns the rules that determine which other tables row filters and masks may read. */
+  /**
+   * Returns the rules for subqueries in row filters and masks: which other tables these subqueries
+   * may read.
+   */
   default PolicyLookups lookups() {
     return PolicyLookups.NONE;
   }
 
   /**
    * Signs an access decision for a scan. The caller must have checked the scan with {@link
-   * #require}, unless a policy itself needs the scan.
+   * #require}, unless the scan belongs to a subquery in a row filter or mask.
    */
   AccessDecision sign(AccessDecision unsigned);
 

@@ -4,14 +4,14 @@ import java.util.List;
 
 /**
  * Proof that a scan was authorized. The planner signs it with a MAC and sends it with the scan;
- * executors refuse a scan without a valid decision. A second form of the record authorizes
- * {@linkplain #ofWrite writing} and specifies the HDFS user that writes the files.
+ * executors refuse a scan without a valid decision. A decision created by {@link #ofWrite} instead
+ * authorizes a write, and specifies the HDFS user that writes the files.
  *
  * @param user user on whose behalf the scan reads
  * @param queryId the one query that may use the decision
  * @param table {@code database.table}, lower case
- * @param columns physical columns that may be read, sorted, including those that only the policy
- *     reads
+ * @param columns physical columns that may be read, sorted, including columns that only a row
+ *     filter or mask reads
  * @param filterDigest SHA-256 in hex of the row filter's text, empty without one
  * @param maskDigest SHA-256 in hex of the sorted mask texts, empty without any
  * @param policyScan true if the scan serves a subquery in the text of a policy; such a scan is

@@ -1,6 +1,9 @@
 package io.nyala.spi.security;
 
-/** Verifies access decisions on executors: the MAC, the expiry and the query. Thread-safe. */
+/**
+ * Verifies a signed access decision on an executor. It checks the MAC, the expiry time and the
+ * query id. Thread-safe.
+ */
 public interface DecisionVerifier {
   /**
    * @throws io.nyala.spi.error.NyalaException INVALID_DECISION if the decision is unsigned, forged,

@@ -4,13 +4,13 @@ import io.nyala.spi.catalog.TableName;
 import java.util.Optional;
 
 /**
- * Determines which other tables the SQL expressions of row filters and masks may read. Users who
+ * Determines which other tables a row filter or a column mask may read in its subqueries. Users who
  * read the protected table need no privilege on these other tables. The expressions are therefore
  * checked against the privileges of the policy editor who wrote them. Without this check, a policy
  * editor could read any table by using it in a filter or mask. Thread-safe.
  */
 public interface PolicyLookups {
-  /** Forbids row filters and masks to read any other table. */
+  /** Does not let row filters and masks read any other table. */
   PolicyLookups NONE =
       new PolicyLookups() {
         @Override
@@ -25,8 +25,8 @@ public interface PolicyLookups {
       };
 
   /**
-   * Returns whether an administrator of the server has allowed all row filters and masks to read a
-   * table.
+   * Returns whether the server's administrator has made this table readable for every row filter
+   * and mask, regardless of who wrote them.
    */
   boolean isReadableByPolicies(TableName table);
 

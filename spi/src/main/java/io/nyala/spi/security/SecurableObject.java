@@ -36,7 +36,10 @@ public sealed interface SecurableObject {
     }
   }
 
-  /** Represents all data of the service. */
+  /**
+   * Ranger's {@code global} resource, for privileges that apply to the whole service instead of a
+   * specific object.
+   */
   record GlobalObject() implements SecurableObject {
     @Override
     public String path() {

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * The row filter and the column masks of one table for one user at one policy version.
  *
- * @param rowFilter HiveQL condition that every visible row fulfils; it is evaluated with the rights
- *     of the policy and not of the user
+ * @param rowFilter HiveQL condition that every visible row fulfils; the user needs no privileges on
+ *     the columns and tables that it reads
  * @param masks HiveQL expressions by lower-case column name. Each replaces its column; the
  *     placeholder for the column is already filled in. Columns without a mask are absent.
  * @param policyVersion version of the policies from which the filter and masks come

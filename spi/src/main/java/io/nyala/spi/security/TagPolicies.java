@@ -10,8 +10,9 @@ import java.util.TreeSet;
 
 /**
  * Applies tag-based policies to objects whose tags are stored in the catalog instead of the policy
- * store. Such tags can only restrict access and never grant it, because otherwise everybody who may
- * alter a table could grant others access to the table. Thread-safe. No method performs I/O.
+ * store. Such tags can restrict access but never grant it. Otherwise any user with the ALTER
+ * privilege on a table could grant access to it by adding a tag. Thread-safe. No method performs
+ * I/O.
  */
 public interface TagPolicies {
   /** No tag-based policies: nothing is denied or masked. */
@@ -38,8 +39,8 @@ public interface TagPolicies {
       };
 
   /**
-   * Checks that no tag of the object denies a request that was otherwise allowed. A denial is
-   * audited.
+   * Checks that no tag-based policy denies the request, given the tags of the object. Call it for
+   * requests that the other policies allow. A denial is audited.
    *
    * @throws io.nyala.spi.error.NyalaException ACCESS_DENIED with Hive's phrase
    */
@@ -51,7 +52,7 @@ public interface TagPolicies {
   /**
    * Returns the masks that the tags of a table's columns require. The masks are audited.
    *
-   * @param tags by column
+   * @param tags the tags of each column, keyed by column name
    * @return HiveQL expressions by column; columns that are not masked are absent
    */
   Map<String, String> masks(
@@ -66,7 +67,7 @@ public interface TagPolicies {
   /**
    * Returns the required tags that the column has neither in the policy store nor in the catalog.
    *
-   * @param requiredTags tags that the values of the column require
+   * @param requiredTags tags that the column must have because of the data that it receives
    * @param catalogTags tags in the parameters of the column's table
    */
   default Set<String> missing(

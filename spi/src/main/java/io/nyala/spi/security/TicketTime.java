@@ -5,9 +5,9 @@ import java.util.Optional;
 
 /**
  * Recognizes Kerberos tickets that were refused only for a reason related to time, such as expiry
- * or clock skew. The reason may be shown to the client, because clock skew is the usual cause when
- * a valid ticket is refused and is hard to diagnose without a hint. A client without a ticket never
- * reaches this check.
+ * or clock skew. Clock skew is the usual reason why a valid ticket is refused, and it is hard to
+ * diagnose without a hint. The reason may therefore be shown to the client. A client without a
+ * ticket never reaches this check.
  */
 public final class TicketTime {
   /** Fragments of the JDK's error messages, because the JDK has no error codes for these cases. */

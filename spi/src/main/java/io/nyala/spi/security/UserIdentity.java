@@ -3,19 +3,20 @@ package io.nyala.spi.security;
 import java.util.Set;
 
 /**
- * The identity of the user who sends requests. It is built for a session from the result of
- * authentication, never from a name that the client only claims.
+ * The identity of the user who sends requests. It is derived from the result of authentication,
+ * never from an unverified name that the client sends.
  *
  * @param user short name after auth_to_local, restricted to a safe character set; policies are
  *     evaluated for this user
  * @param principal the authenticated name: a full Kerberos principal, or the name from another
  *     authentication method
- * @param groups groups by the server's own group mapping
+ * @param groups the user's groups, as resolved by the server's group mapping
  * @param clientAddress textual IP address of the connection, for policy conditions and audit
  * @param realUser short name of the user who authenticated. It differs from {@code user} under
  *     impersonation.
  * @param activeRoles roles whose grants apply; {@link #ALL_ROLES} unless SET ROLE selected some.
- *     Policies that restrict the user always apply for all roles.
+ *     Restricting policies, such as denials, are evaluated with all of the user's roles, whether
+ *     these roles are active or not.
  * @param loggedInByToken whether the user authenticated with a delegation token instead of the
  *     user's own credentials; such a user cannot impersonate others
  */
@@ -27,7 +28,10 @@ public record UserIdentity(
     String realUser,
     Set<String> activeRoles,
     boolean loggedInByToken) {
-  /** Stands for all roles that the user has, including roles granted later. */
+  /**
+   * The value of {@code activeRoles} that activates all of the user's roles, including roles
+   * granted later.
+   */
   public static final Set<String> ALL_ROLES = Set.of("*");
 
   public UserIdentity {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the cancellation of a query to all code that works for it in one process. A query can be
  * cancelled once and stays cancelled. Cancelling has no effect after {@link #preventCancellation}.
- * Blocking calls register an interrupter that ends their wait. Thread-safe.
+ * Code that blocks uses {@link #onCancel} to register an action (an interrupter) that ends its
+ * wait. Thread-safe.
  */
 public final class CancellationToken {
   /**
@@ -81,8 +82,8 @@ public final class CancellationToken {
 
   /**
    * Declares that the next step cannot be undone, such as the commit of a write. The query cannot
-   * be cancelled from then on, so that no client is told of a cancellation that did not take
-   * effect.
+   * be cancelled from then on, so that a statement whose changes took effect is never reported as
+   * cancelled.
    *
    * @throws NyalaException as {@link #check}
    */
@@ -172,9 +173,10 @@ public final class CancellationToken {
   }
 
   /**
-   * Runs work that changes something outside this process, on the caller's thread. A cancellation
-   * interrupts the work only before its first call of {@link #beginChange}, that is, while nothing
-   * has been changed. After that the work runs to its end and {@link #cancel} returns false.
+   * Runs work that modifies an external system, such as the metastore or HDFS, on the caller's
+   * thread. A cancellation interrupts the work only before its first call of {@link #beginChange},
+   * that is, while nothing has been changed. After that the work runs to its end and {@link
+   * #cancel} returns false.
    *
    * @throws NyalaException the reason of a cancellation before the first change
    */
@@ -225,8 +227,9 @@ public final class CancellationToken {
   }
 
   /**
-   * Must be called before each call that changes something outside this process. Does nothing
-   * unless the thread runs work of {@link #runChange(Runnable)} or {@link #runUndoableChange}.
+   * Must be called before each call that modifies an external system, such as the metastore or
+   * HDFS. Does nothing unless the current thread is inside {@link #runChange(Runnable)} or {@link
+   * #runUndoableChange}.
    *
    * @throws NyalaException the reason of a cancellation that came before the first change
    */
@@ -238,8 +241,9 @@ public final class CancellationToken {
   }
 
   /**
-   * Returns whether the statement has begun a change that cannot be stopped. Such a change may take
-   * long, because another system carries it out.
+   * Returns whether the statement has started to modify an external system and can no longer be
+   * cancelled. The statement may still run for a long time, until that system has completed the
+   * change.
    */
   public boolean isChanging() {
     return changing;

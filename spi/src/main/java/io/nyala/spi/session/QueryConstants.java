@@ -5,7 +5,7 @@ import java.time.ZoneId;
 import java.util.Set;
 
 /**
- * Values on which all parts of a query must agree on every machine. They are sent with each
+ * Values that must be identical for all tasks of a query, on every machine. They are sent with each
  * fragment.
  */
 public record QueryConstants(

@@ -4,11 +4,12 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessDecision;
 
-/** Opens writers. Thread-safe. */
+/** Opens a {@link BatchSink} for each task that writes table files. Thread-safe. */
 @FunctionalInterface
 public interface BatchSinkFactory {
   /**
-   * @param taskAttempt unique within the query, part of the file names
+   * @param taskAttempt an identifier that is unique within the query; it becomes part of the file
+   *     names
    */
   BatchSink open(WriteSpec write, String taskAttempt, SourceContext context);
 

@@ -2,7 +2,10 @@ package io.nyala.spi.source;
 
 import io.nyala.spi.security.AccessDecision;
 
-/** Opens readers. Thread-safe; opening does no I/O on the caller's thread. */
+/**
+ * Opens a {@link BatchSource} for each split of a table scan. Thread-safe; opening does no I/O on
+ * the caller's thread.
+ */
 @FunctionalInterface
 public interface BatchSourceFactory {
   BatchSource open(ScanSpec scan, Split split, SourceContext context);

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The information that a reader needs to turn a data file of an Iceberg table into the rows of one
- * scan.
+ * The Iceberg metadata that a scan needs in order to read one data file.
  *
  * @param recordedPath the file's path exactly as written in the table's metadata; delete files
  *     refer to the file by this string
@@ -34,7 +33,8 @@ public record IcebergFile(
   }
 
   /**
-   * The values that rows inherit if the file does not store their lineage.
+   * The defaults for Iceberg's row lineage columns (row id and last updated sequence number). They
+   * apply to rows for which the file stores no such values.
    *
    * @param firstRowId the id of the file's first row; the other rows are numbered from it
    */
@@ -52,7 +52,8 @@ public record IcebergFile(
   public record PositionDeletes(FileReference file, StorageFormat.Kind format) implements Delete {}
 
   /**
-   * A bitmap of row numbers of one data file, in a range of a Puffin file.
+   * An Iceberg deletion vector: a bitmap of the deleted row positions of one data file. It is
+   * stored in a byte range of a Puffin file, Iceberg's container format for binary data.
    *
    * @param rows number of deleted rows
    */
@@ -70,6 +71,9 @@ public record IcebergFile(
     }
   }
 
-  /** A column by which rows are deleted. It may have been dropped from the table since. */
+  /**
+   * A key column of an equality delete file. The column may have been dropped from the table after
+   * that file was written.
+   */
   public record DeleteKey(FieldId field, DataType type) {}
 }

@@ -6,9 +6,9 @@ import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
- * Describes a write to an Iceberg table. The query's rows have the columns of the schema, and then
- * {@link #CHANGE_COLUMNS} if they change rows. The planner inserts the partition values between the
- * two.
+ * Describes a write to an Iceberg table. Each input row of the write consists of the columns of the
+ * schema, then the partition values that the planner adds, and then, for UPDATE, DELETE and MERGE,
+ * the {@link #CHANGE_COLUMNS}.
  *
  * @param schemaJson the schema of the new files, in Iceberg's JSON form
  * @param partitionSpecJson the partition spec of the new files, in Iceberg's JSON form
@@ -22,8 +22,8 @@ public record IcebergWrite(
     Rows rows,
     long targetFileBytes) {
   /**
-   * The last columns of a changed row: one of the operations of {@link KeyedWrite}, and the data
-   * file and position of the existing row.
+   * The trailing columns of an input row of UPDATE, DELETE or MERGE. They contain the operation
+   * code (a constant of {@link KeyedWrite}), and the data file and position of the existing row.
    */
   public static final List<Column> CHANGE_COLUMNS =
       List.of(
@@ -44,9 +44,12 @@ public record IcebergWrite(
     NEW,
     /** From UPDATE, DELETE or MERGE. */
     CHANGED,
-    /** From data files that are replaced. */
+    /** Copied unchanged from existing data files, which the write replaces. */
     COPIED,
-    /** From data files that are replaced and so small that a single task should write all rows. */
+    /**
+     * Like {@link #COPIED}, but the replaced files are so small that a single task should write all
+     * rows.
+     */
     COPIED_BY_ONE_TASK
   }
 

@@ -15,7 +15,8 @@ import java.util.List;
  *     #CHANGE_COLUMNS}. They are sorted by partition and key, and all rows of one partition and
  *     bucket go to the same task
  * @param task the number of the writing task among the tasks of the write. In a table without
- *     buckets it is the bucket of new rows, so that the keys of different tasks differ
+ *     buckets, this number is used as the bucket number of new rows, so that different tasks
+ *     generate different ROW__IDs
  */
 public record KeyedWrite(long writeId, int statement, boolean changesRows, int task) {
   /**
@@ -37,8 +38,9 @@ public record KeyedWrite(long writeId, int statement, boolean changesRows, int t
   public static final int UPDATE = 3;
 
   /**
-   * The columns after the partition columns of a changed row: the operation, the number of the
-   * row's bucket, and the three parts of its ROW__ID.
+   * The trailing columns of an input row of UPDATE, DELETE or MERGE. They follow the partition
+   * columns and contain the operation code, the row's bucket number, and the three fields of its
+   * ROW__ID.
    */
   public static final List<Column> CHANGE_COLUMNS =
       List.of(

@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a column that a scan reads. For a nested column, the reader always reads which
- * values are NULL and how many elements they have. Of its child columns ({@link DataType#children})
- * it reads those that have an entry in {@code children}; the others are NULL.
+ * Describes which nested parts of a column a scan must read. For a nested column, the reader always
+ * reads which values are NULL and how many elements they have. A child column (see {@link
+ * DataType#children}) is read only if it has an entry in {@code children}. Other child columns are
+ * returned as NULL.
  *
  * @param whole the column is read completely; {@code children} is empty then
  */
@@ -30,7 +31,10 @@ public record ReadParts(boolean whole, Map<Integer, ReadParts> children) {
     }
   }
 
-  /** Returns parts that select only one child column, of which {@code part} is read. */
+  /**
+   * Returns a selection that reads only one child column. {@code part} selects what is read within
+   * that child.
+   */
   public static ReadParts ofChild(int child, ReadParts part) {
     return new ReadParts(false, Map.of(child, part));
   }
@@ -51,7 +55,8 @@ public record ReadParts(boolean whole, Map<Integer, ReadParts> children) {
   }
 
   /**
-   * Returns these parts in normal form: {@link #WHOLE} if they cover everything that the type has.
+   * Returns an equivalent selection in which each part that covers its whole type is replaced by
+   * {@link #WHOLE}.
    */
   public ReadParts normalized(DataType type) {
     List<DataType> parts = type.children();

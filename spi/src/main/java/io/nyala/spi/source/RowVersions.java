@@ -3,10 +3,10 @@ package io.nyala.spi.source;
 import java.util.List;
 
 /**
- * Describes which rows of a file of a transactional table are visible, and how the rows are
- * identified. Files that Hive writes into such tables store the identity of each row. Files that
- * were loaded, or that were written before the table became transactional, do not: their rows are
- * identified by {@code writeId}, {@code bucket} and the number of the row.
+ * Describes how to read one data file of a transactional table: which rows are visible, and how
+ * their row ids are determined. Files written by transactional statements store the id of each row.
+ * Files added by LOAD DATA, or written before the table became transactional, have no stored ids.
+ * Their row ids are derived from {@code writeId}, {@code bucket} and the row number.
  *
  * @param writeId the write id of all rows, if the file does not store write ids
  * @param bucket the bucket part of all row ids, if the file does not store it
@@ -14,7 +14,7 @@ import java.util.List;
  *     of several files may be numbered together
  * @param visibleWrites the write ids whose rows are visible, in the text form of Hive's {@code
  *     ValidReaderWriteIdList}; empty if all rows of the file and all {@code deletes} are visible
- * @param deletes files that list deleted rows, of which some may be in this file
+ * @param deletes the delete delta files whose entries may apply to rows of this file
  */
 public record RowVersions(
     long writeId, int bucket, long firstRow, String visibleWrites, List<FileReference> deletes) {

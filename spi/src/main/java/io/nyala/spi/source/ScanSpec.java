@@ -8,15 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Describes what to read of a table. All splits of a scan share it.
+ * Describes which columns of a table a scan reads, and which conditions the file readers can use.
+ * All splits of a scan share it.
  *
  * @param fileColumns all stored columns of the table in order: readers of text need the positions,
  *     readers of ORC the names and types
  * @param output the columns to produce, in order
  * @param pushed conditions over {@code output} columns, combined with AND. The reader may use them
- *     to skip stripes, row groups or rows; the operators above the scan evaluate them again. The
- *     list contains only conditions of the policy itself, and leakproof conditions (which cannot
- *     reveal a value, for example through an error) over columns whose values the user may see.
+ *     to skip stripes, row groups or rows; the operators above the scan evaluate them again. For
+ *     security, the list contains only two kinds of conditions: those from the table's row filter,
+ *     and leakproof conditions on columns whose values the user may see. A leakproof condition
+ *     cannot reveal a value, for example through an error message.
  * @param tableParameters table parameters that readers need, such as {@code
  *     skip.header.line.count}, {@code serialization.null.format}
  * @param buckets the bucketing to which {@link Split#bucket} refers; present only for tables of
@@ -35,7 +37,7 @@ public record ScanSpec(
     tableParameters = Map.copyOf(tableParameters);
   }
 
-  /** Returns this specification with other pushed conditions. */
+  /** Returns a copy with the given pushed-down conditions. */
   public ScanSpec withPushed(List<Expression> conjuncts) {
     return new ScanSpec(fileColumns, output, conjuncts, tableParameters, buckets);
   }

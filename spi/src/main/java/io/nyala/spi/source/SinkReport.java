@@ -4,11 +4,12 @@ import io.nyala.spi.expression.ByteString;
 import java.util.List;
 
 /**
- * The files and statistics that one sink produced.
+ * The result of one table writer ({@link BatchSink}): the files that it wrote and the statistics
+ * that it gathered.
  *
  * @param statistics at most one element per partition; may be missing for some partitions
- * @param icebergRecords what the commit to an Iceberg table needs, in an encoding of the storage
- *     module; empty for other tables
+ * @param icebergRecords the file metadata for the commit to an Iceberg table, serialized by the
+ *     storage module; empty for other tables
  */
 public record SinkReport(
     List<WrittenFile> files, List<GatheredStatistics> statistics, List<ByteString> icebergRecords) {

@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A byte range of one file. A table snapshot always yields the same splits.
+ * A byte range of one file, the unit of work of a table scan. A table snapshot always yields the
+ * same splits.
  *
  * @param ordinal position among the scan's splits
  * @param fileId HDFS inode id, or 0 where the file system has none. Together with length and
  *     modification time it identifies the file's content.
- * @param modificationTime {@link #GROWING} if other processes may append to the file; existing
- *     content does not change then
- * @param hosts hosts that hold the range's first block, best first
+ * @param modificationTime {@link #GROWING} if other processes may append to the file; in that case
+ *     the existing content still does not change
+ * @param hosts hosts that store the first HDFS block of the range, in order of preference
  * @param racks network locations of these hosts, parallel to {@code hosts}, for example {@code
  *     /rack1}
  * @param partitionValues one literal per partition column
@@ -79,7 +80,10 @@ public record Split(
         Optional.empty());
   }
 
-  /** Creates a split whose rows are all visible. */
+  /**
+   * Creates a split without row visibility information, for a table whose rows cannot be updated or
+   * deleted.
+   */
   public Split(
       int ordinal,
       String path,
@@ -109,7 +113,7 @@ public record Split(
         Optional.empty());
   }
 
-  /** Returns the same split with other row versions. */
+  /** Returns a copy with the given row visibility information of a transactional table. */
   public Split with(RowVersions rowVersions) {
     return new Split(
         ordinal,
@@ -128,7 +132,7 @@ public record Split(
         iceberg);
   }
 
-  /** Returns the same split as part of an Iceberg table. */
+  /** Returns a copy with the given Iceberg metadata. */
   public Split with(IcebergFile file) {
     return new Split(
         ordinal,

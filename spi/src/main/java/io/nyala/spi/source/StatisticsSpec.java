@@ -4,8 +4,10 @@ package io.nyala.spi.source;
  * The statistics that a sink gathers from its rows. The number of rows is always gathered.
  *
  * @param columns whether to gather column statistics too
- * @param histogramSize parameter k of the sketches behind column histograms, 0 for no histograms
- * @param withoutFiles whether the sink only reads the rows and writes no files, as ANALYZE needs it
+ * @param histogramSize accuracy parameter k of the KLL sketches from which column histograms are
+ *     built; 0 for no histograms
+ * @param withoutFiles whether the sink only gathers statistics and writes no files, as for ANALYZE
+ *     TABLE
  */
 public record StatisticsSpec(boolean columns, int histogramSize, boolean withoutFiles) {
   /** Writes rows and gathers only their number. */

@@ -50,7 +50,7 @@ public record WriteSpec(
     tableParameters = Map.copyOf(tableParameters);
   }
 
-  /** Creates a write of files without row keys. */
+  /** Creates a write to a table that is neither a full ACID table nor an Iceberg table. */
   public WriteSpec(
       TableName table,
       String tableLocation,

@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A complete staging file. The commit makes it visible to readers.
+ * A file that a task has finished writing to the staging directory. The commit makes it visible to
+ * readers.
  *
  * @param partitionName {@code key=value/…} escaped, empty for an unpartitioned table
  * @param partitionValues raw values of the partition name, unescaped; {@code
  *     __HIVE_DEFAULT_PARTITION__} for NULL
- * @param fileName the path that the file gets below the partition's directory
+ * @param fileName the path of the file after the commit, relative to the partition's directory
  */
 public record WrittenFile(
     String stagingPath,

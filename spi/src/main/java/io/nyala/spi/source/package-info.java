@@ -1,6 +1,6 @@
 /**
- * The contracts between the engine and {@code storage}: reading splits and writing files.
- * Implementations for file formats belong in {@code storage}. Read {@link
+ * The contracts between the modules {@code engine} and {@code storage} for reading and writing
+ * table files. Implementations for file formats belong in {@code storage}. Read {@link
  * io.nyala.spi.source.BatchSource} first.
  */
 @NullMarked

@@ -225,7 +225,7 @@ public sealed interface DataType extends TypeProperties {
     }
   }
 
-  /** MAP&lt;key, value&gt;; keys are not nested. */
+  /** MAP&lt;key, value&gt;. The key type must be a primitive type. */
   record MapType(DataType key, DataType value) implements DataType {
     public MapType {
       requireReadable(key);
@@ -267,8 +267,7 @@ public sealed interface DataType extends TypeProperties {
   }
 
   /**
-   * STRUCT&lt;name: type, …&gt; of at least one field. Field names differ; they are compared
-   * without regard to case.
+   * STRUCT&lt;name: type, …&gt; of at least one field. Field names must be unique, ignoring case.
    */
   record StructType(List<Field> fields) implements DataType {
     /**

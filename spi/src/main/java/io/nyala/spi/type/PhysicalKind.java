@@ -1,8 +1,8 @@
 package io.nyala.spi.type;
 
 /**
- * The physical representation of a type's values in a vector. Operators and kernels are written per
- * physical kind, not per type.
+ * The physical representation of a type's values in a vector. Operators and vectorized functions
+ * have one implementation per physical kind, not one per SQL type.
  */
 public enum PhysicalKind {
   /**

@@ -1,8 +1,8 @@
 package io.nyala.spi.type;
 
 /**
- * A TIMESTAMP, TIMESTAMP WITH LOCAL TIME ZONE or INTERVAL_DAY_TIME outside vectors, as in literals
- * and statistics.
+ * A single TIMESTAMP, TIMESTAMP WITH LOCAL TIME ZONE or INTERVAL_DAY_TIME value, as used in
+ * literals and statistics.
  *
  * @param seconds seconds since 1970-01-01T00:00:00, negative for earlier times. A TIMESTAMP has no
  *     time zone; a TIMESTAMP WITH LOCAL TIME ZONE is in UTC.

@@ -1,6 +1,6 @@
 package io.nyala.spi.type;
 
-/** The type names of Hive whose values Nyala can compute with. */
+/** The kinds of SQL types, without their parameters. The names follow Hive. */
 public enum TypeKind {
   VOID,
   BOOLEAN,

@@ -4,8 +4,9 @@ import java.util.List;
 
 /**
  * Default implementations of the properties of types. These methods are not in {@link DataType}
- * itself because the JVM initializes an interface with default methods together with its
- * implementing classes. Two threads that initialize DataType's constants could then deadlock.
+ * itself to avoid a class initialization deadlock. If DataType had default methods, initializing an
+ * implementing class would first initialize DataType, whose constants in turn need the implementing
+ * classes. Two threads could then wait for each other.
  */
 public sealed interface TypeProperties permits DataType {
   /** True for TINYINT, SMALLINT, INT and BIGINT. */

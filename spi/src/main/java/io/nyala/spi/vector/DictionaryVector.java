@@ -4,8 +4,8 @@ import io.nyala.spi.type.PhysicalKind;
 
 /**
  * A vector whose value at position i is the value at position {@code ids[i]} of a dictionary; the
- * dictionary may contain NULLs. It represents dictionary-encoded columns, and selections of rows
- * without a copy of their values. The dictionary is always a flat vector.
+ * dictionary may contain NULLs. It is used for dictionary-encoded columns, and to select rows of
+ * another vector without copying their values. The dictionary is always a flat vector.
  */
 @SuppressWarnings("ArrayRecordComponent") // vectors are never compared by equals
 public record DictionaryVector(int size, FlatVector dictionary, int[] ids) implements Vector {

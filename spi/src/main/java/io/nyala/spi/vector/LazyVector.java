@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column that is decoded on first access. A filter on another column can therefore avoid decoding
- * it, or limit decoding to the rows that pass. It must be loaded before its source produces the
- * next batch and before another thread uses it. Not thread-safe.
+ * A column that is decoded on first access. If a filter on another column rejects rows, this column
+ * need not be decoded for these rows. The vector must be loaded before its reader produces the next
+ * batch and before another thread uses it. Not thread-safe.
  */
 public final class LazyVector implements Vector {
   private final int size;
@@ -63,8 +63,8 @@ public final class LazyVector implements Vector {
   }
 
   /**
-   * Decodes only selected rows, if nothing was decoded before and the column has a cheaper way to
-   * do so. All other rows have arbitrary values afterwards.
+   * Decodes only the selected rows. Does nothing if the column has already been decoded or has no
+   * {@link RowLoader}. All other rows have arbitrary values afterwards.
    *
    * @param rows ascending positions; the first {@code count}, at least one, are decoded. The caller
    *     must not change the array afterwards.

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A vector of {@link PhysicalKind#MAP}. The value at position i consists of the entries {@code
- * keys[k]} → {@code values[k]} for the {@code lengths[i]} positions k that start at {@code
- * starts[i]}, in their order. Ranges may overlap and may be in any order. The keys of a value are
- * distinct. Start and length are 0 at a null position.
+ * A vector of {@link PhysicalKind#MAP}. The value at position i is a map of {@code lengths[i]}
+ * entries. Its keys and values are at consecutive positions of {@code keys} and {@code values},
+ * starting at {@code starts[i]}. Ranges may overlap and may be in any order. The keys within one
+ * map are distinct. Start and length are 0 at a null position.
  */
 @SuppressWarnings("ArrayRecordComponent") // vectors are never compared by equals
 public record MapVector(

@@ -3,8 +3,8 @@ package io.nyala.spi.vector;
 import java.util.Arrays;
 
 /**
- * Selects rows of batches without copying values. The results are dictionaries over the original
- * arrays.
+ * Selects rows of batches without copying values. The resulting columns are dictionary vectors that
+ * refer to the original arrays.
  */
 public final class Selection {
   private Selection() {}
@@ -37,8 +37,8 @@ public final class Selection {
   }
 
   /**
-   * Like {@link #lazyRows}, for a batch that nobody else uses. If a later filter keeps only a few
-   * of the selected rows, a lazy column decodes only the rows that remain.
+   * Like {@link #lazyRows}, but the caller must be the only user of the batch. If a later filter
+   * keeps only a few of the selected rows, a lazy column decodes only the rows that remain.
    *
    * @param positions ascending
    */
@@ -128,8 +128,8 @@ public final class Selection {
   }
 
   /**
-   * Returns the batch with all lazy columns decoded, so that it stays valid when its source
-   * advances.
+   * Returns the batch with all lazy columns decoded, so that the batch stays valid after its reader
+   * has moved on to the next batch.
    */
   public static VectorBatch loaded(VectorBatch batch) {
     boolean lazy = false;

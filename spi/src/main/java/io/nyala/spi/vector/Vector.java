@@ -3,10 +3,10 @@ package io.nyala.spi.vector;
 import io.nyala.spi.type.PhysicalKind;
 
 /**
- * A column of values over primitive arrays. A published vector is immutable; arrays may be shared
- * between vectors and may be longer than {@link #size()}. Kernels switch once per batch on the
- * class and then loop over arrays; the virtual methods of this interface are slower and are meant
- * for rarely executed code and for tests.
+ * A column of values, stored in primitive arrays. A published vector is immutable; arrays may be
+ * shared between vectors and may be longer than {@link #size()}. Performance-critical code checks
+ * the vector's class once per batch and then loops over the arrays. The virtual methods of this
+ * interface are slower and are meant for rarely executed code and for tests.
  */
 public sealed interface Vector permits FlatVector, DictionaryVector, ConstantVector, LazyVector {
   /** Number of positions. */

@@ -6,13 +6,14 @@ import java.util.List;
  * A batch of rows, stored by column. Every column has {@link #size()} positions. A batch without
  * columns carries only a row count.
  *
- * <p>A published batch is immutable. Code that keeps a batch after the call that passed it must
+ * <p>A published batch is immutable. Code that receives a batch and keeps it after returning must
  * charge {@link #retainedBytes()} to its own memory account.
  */
 public final class VectorBatch {
   /**
    * Default number of rows per batch. Arrays of 8-byte values of this length stay far below 512
-   * KiB, the size from which G1 treats them as humongous objects.
+   * KiB, the size at which the G1 garbage collector starts to allocate them inefficiently, as
+   * "humongous" objects.
    */
   public static final int DEFAULT_SIZE = 4096;
 

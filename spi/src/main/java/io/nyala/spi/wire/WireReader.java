@@ -125,7 +125,10 @@ public final class WireReader {
     return (int) value;
   }
 
-  /** Reads a non-negative int that is not a number of elements in this message. */
+  /**
+   * Reads a non-negative int. Unlike {@link #readCount}, does not check the value against the
+   * number of remaining bytes.
+   */
   public int readSize() {
     long value = readVarLong();
     if (value < 0 || value > Integer.MAX_VALUE) {

@@ -36,7 +36,10 @@ public final class WireWriter {
     buffer = new byte[Math.max(16, expectedBytes)];
   }
 
-  /** Ensures capacity for several small values, which can then be written without checks. */
+  /**
+   * Grows the buffer, if necessary, so that the given number of bytes can be written without
+   * further checks.
+   */
   public void ensure(int bytes) {
     if (buffer.length - size < bytes) {
       long grown = Math.max(2L * buffer.length, (long) size + bytes);
@@ -68,7 +71,7 @@ public final class WireWriter {
   }
 
   /**
-   * Writes a number that may be negative in zigzag encoding, so that numbers of small magnitude
+   * Writes a signed number with zigzag and variable-length encoding, so that numbers close to zero
    * take few bytes.
    */
   public void writeSigned(long value) {
@@ -180,8 +183,8 @@ public final class WireWriter {
             });
   }
 
-  // The ordinal is the wire form. Messages carry a version, so that both sides have the same
-  // constants.
+  // Writes an enum constant as its ordinal. This is safe because messages carry a version, which
+  // guarantees that both sides have the same constants.
   @SuppressWarnings("EnumOrdinal")
   public void writeEnum(Enum<?> value) {
     writeCount(value.ordinal());

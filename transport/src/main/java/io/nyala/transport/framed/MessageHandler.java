@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the messages that a {@link SaslFrameServer} receives. The server calls it for one
- * connection at a time in order, on worker threads, so it may block.
+ * Handles the messages that a {@link SaslFrameServer} receives. The messages of one connection are
+ * handled one at a time, in order. The handler runs on worker threads, so it may block.
  */
 public interface MessageHandler {
   /**

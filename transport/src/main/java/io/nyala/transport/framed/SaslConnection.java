@@ -391,8 +391,8 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
   }
 
   /**
-   * Frees the security context and notifies the handler that the connection has ended. Does so
-   * once, after the connection's last task.
+   * Frees the security context and notifies the handler that the connection has ended. Takes effect
+   * only once, after the last frame of the connection has been processed.
    */
   private void release() {
     synchronized (lock) {

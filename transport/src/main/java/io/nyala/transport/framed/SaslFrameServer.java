@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Accepts connections, authenticates them by SASL and passes their messages to a {@link
- * MessageHandler}, in order per connection. Event loops only move bytes. Handshakes and messages
- * run on two bounded thread pools, so neither hostile handshakes nor long requests block other
- * clients.
+ * MessageHandler}, in order per connection. The Netty event loops only perform network I/O.
+ * Handshakes and messages run on two separate, bounded thread pools, so neither hostile handshakes
+ * nor long requests block other clients.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class SaslFrameServer implements AutoCloseable {

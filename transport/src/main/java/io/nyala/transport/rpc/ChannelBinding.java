@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * party terminates the connection in between.
  *
  * <p>With TLS, the binding is the SHA-256 of both certificates, the client's first. RFC 5929
- * (tls-server-end-point) uses only the server's certificate, which is not enough among daemons that
- * share one key. Without TLS, the binding is zero. No binding is needed in that case, because the
- * record keys are derived from secrets that were exchanged under Kerberos's encryption.
+ * (tls-server-end-point) uses only the server's certificate, which is not enough if several daemons
+ * share one private key. Without TLS, the binding consists of zero bytes, and no binding is needed.
+ * In that case {@link RecordCipher} encrypts all messages, with keys derived from secrets that the
+ * two sides exchanged under Kerberos encryption.
  */
 final class ChannelBinding {
   static final int DIGEST_BYTES = 32;
@@ -51,8 +52,8 @@ final class ChannelBinding {
   }
 
   /**
-   * Hashes the certificates one after the other. This is unambiguous because DER encodes the length
-   * of the first one.
+   * Computes the SHA-256 of the client's certificate concatenated with the server's certificate. No
+   * separator is needed, because the DER encoding of a certificate includes its length.
    */
   private static ChannelBinding of(Certificate @Nullable [] client, Certificate @Nullable [] server)
       throws GeneralSecurityException, SSLPeerUnverifiedException {

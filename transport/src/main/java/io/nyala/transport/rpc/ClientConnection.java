@@ -35,8 +35,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a daemon, from connecting to its end; it is never reused after it ended. Calls
- * that are made while it connects wait in order. Futures complete on the event loop.
+ * One client connection to another daemon. After it has closed or failed, it is never reused. Calls
+ * made while the connection is being established are queued in order. Futures complete on the Netty
+ * event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 final class ClientConnection {

@@ -27,7 +27,10 @@ import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 
-/** The client's side of the handshake. The two sides take turns, with one frame at a time. */
+/**
+ * The client's side of the Kerberos handshake that opens a connection between two daemons. The two
+ * sides take turns, with one frame at a time.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   private final GssapiInitiator initiator;
@@ -73,8 +76,8 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
   }
 
   /**
-   * Starts Kerberos only after the server's certificate was verified, so that no other server
-   * receives a ticket.
+   * Starts Kerberos only after the server's certificate was verified, so that an impostor never
+   * receives a Kerberos ticket.
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
@@ -104,7 +107,8 @@ final class ClientHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     switch (negotiation.status()) {
       case OK, COMPLETE -> submit(context, () -> step(context, negotiation));
       case START, BAD, ERROR ->
-          // The server closes the connection next, so fail without changing threads.
+          // Fail on this thread at once. The server closes the connection next, and the close must
+          // not be reported before the server's error message.
           fail(
               context,
               new SaslException(new String(negotiation.payload(), StandardCharsets.UTF_8)));

@@ -8,10 +8,12 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
 /**
- * The message that each side sends once, encrypted by GSSAPI: protocol version, purpose of the
- * connection, channel binding, and its half of the key material.
+ * The message that each side sends once after Kerberos authentication, encrypted by GSSAPI. It
+ * contains the protocol version, the channel (control or data), the {@link ChannelBinding}, and the
+ * sender's contribution to the encryption keys.
  *
- * @param random 32 random bytes from which the record keys are derived
+ * @param random 32 random bytes; {@link RecordCipher} derives its keys from the random bytes of
+ *     both sides
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Hello(RpcChannel channel, byte[] random) {

@@ -45,8 +45,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The internal port of a daemon. Only allowed principals can complete the handshake, and all later
- * traffic is encrypted. Each of the two kinds of channel has its own threads.
+ * The RPC server for calls from Nyala's other daemons. Only allowed principals can complete the
+ * handshake, and all later traffic is encrypted. Control calls and data calls have separate thread
+ * pools.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class NettyRpcServer implements AutoCloseable {
@@ -127,7 +128,8 @@ public final class NettyRpcServer implements AutoCloseable {
   /**
    * Binds the port and starts the server.
    *
-   * @param tls TLS settings with the port's certificate; empty if records are encrypted without TLS
+   * @param tls TLS settings with the port's certificate; empty to encrypt the traffic with {@link
+   *     RecordCipher} instead of TLS
    * @param subject supplies a subject with the keys of {@code principal}; called once per handshake
    * @param principal this daemon's principal
    * @param allowed decides which principals may call; all others are refused, even with a valid

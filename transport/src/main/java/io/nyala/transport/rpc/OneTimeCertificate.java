@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A self-signed certificate with a new key for one connection. TLS needs a certificate for the
  * client, and the JDK has no public API to create one. The certificate does not authenticate the
- * client. It only lets both ends check that they see the same certificate.
+ * client. It only makes the {@link ChannelBinding} unique to this connection, so that both ends can
+ * detect a man in the middle.
  */
 final class OneTimeCertificate extends X509ExtendedKeyManager {
   private static final String ALIAS = "connection";

@@ -9,9 +9,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts or decrypts the records of one direction of one connection with AES-256-GCM. The 96-bit
- * nonce is the record's number. The key is used only for this direction of this connection, so no
- * nonce repeats. Used on one event loop only.
+ * Encrypts or decrypts one direction of an RPC connection with AES-256-GCM. The unit of encryption
+ * is the record, which contains one RPC message. The 96-bit nonce is the record's number. The key
+ * is used only for this direction of this connection, so no nonce repeats. Used on one event loop
+ * only.
  */
 final class RecordCipher {
   static final int TAG_BYTES = 16;
@@ -83,7 +84,7 @@ final class RecordCipher {
   /**
    * Decrypts a record.
    *
-   * @throws GeneralSecurityException if the record was changed, or is not the next one
+   * @throws GeneralSecurityException if the record was tampered with or arrived out of order
    */
   byte[] open(byte[] sealed) throws GeneralSecurityException {
     initForNextRecord();

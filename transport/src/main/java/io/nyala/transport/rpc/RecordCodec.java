@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between frames and records, after a connection's handshake. Encrypts each record, unless
- * the connection is already encrypted by TLS.
+ * Converts between RPC messages ({@link RpcFrame}) and records, their length-prefixed form on the
+ * wire. Used after the handshake. Encrypts each record, unless the connection is already encrypted
+ * by TLS.
  */
 final class RecordCodec extends ByteToMessageCodec<RpcFrame> {
   private static final int LENGTH_BYTES = 4;

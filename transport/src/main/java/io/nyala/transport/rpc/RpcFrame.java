@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The content of a record: a type byte, the number of the call, and the fields of the type. The
- * type byte is 1 for a request, 2 for a reply, 3 for a failure, 4 for a ping and 5 for a pong.
- * Integers are big-endian.
+ * One RPC message. Its encoded form, called a record, consists of a type byte, the call id, and the
+ * fields of that message type. The type byte is 1 for a request, 2 for a reply, 3 for a failure, 4
+ * for a ping and 5 for a pong. Integers are big-endian.
  */
 sealed interface RpcFrame {
   /** Calls a method. Method names are at most 255 bytes of ASCII. */
@@ -21,8 +21,8 @@ sealed interface RpcFrame {
   /**
    * Reports that a call has failed.
    *
-   * @param origin see {@link NyalaException#origin}. Without it the coordinator would show the
-   *     error of a view or a policy to a user who may not see what is behind them
+   * @param origin see {@link NyalaException#origin}. The coordinator needs it to redact an error
+   *     from a view or policy, whose message may contain data that the user is not permitted to see
    */
   record Failure(long call, ErrorCode code, String message, String origin) implements RpcFrame {
     Failure(long call, ErrorCode code, String message) {

@@ -6,7 +6,8 @@ import java.time.Duration;
 /**
  * Limits for the traffic between daemons.
  *
- * @param recordBytes longest record; longer requests fail at the caller
+ * @param recordBytes maximum size of one encoded RPC message (record); a larger request fails at
+ *     the caller
  * @param connectTimeout time to connect and authenticate
  * @param pingInterval time without traffic after which the client sends a ping
  * @param deadAfter time without any received byte after which a connection is closed
@@ -21,7 +22,10 @@ public record RpcOptions(
     Duration deadAfter,
     int workerThreads,
     int callsPerConnection) {
-  /** Bytes of a record that are reserved for everything but the payload. */
+  /**
+   * Bytes of {@link #recordBytes} that are reserved for headers and encryption overhead. The rest
+   * is available for the payload.
+   */
   static final int RECORD_OVERHEAD_BYTES = 512;
 
   public RpcOptions {

@@ -26,19 +26,20 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * <p>Only TLS 1.3 is used. All daemons support it, and its signatures cover the whole negotiation
  * on both sides.
  *
- * <p>Kerberos authenticates the other side, and TLS protects the traffic that follows. Both must
- * therefore end at the same two processes. To ensure this, the client creates a certificate for
- * this one connection. Then both sides exchange a digest of the two certificates, encrypted by
- * Kerberos ({@link ChannelBinding}). A man in the middle may have a certificate that clients trust,
- * or even the server's own key if daemons share one key. The attacker cannot have the client's
- * one-time key.
+ * <p>Kerberos authenticates the other side, and TLS protects the traffic that follows. The Kerberos
+ * session and the TLS connection must therefore be between the same two processes. To ensure this,
+ * the client creates a certificate for this one connection. Then both sides exchange a digest of
+ * the two certificates, encrypted by Kerberos ({@link ChannelBinding}). A man in the middle may
+ * have a certificate that clients trust, or even the server's own key if daemons share one key. But
+ * the attacker cannot have the client's one-time key, so the digests would differ.
  *
  * <p>The client also checks that the server's certificate is trusted and was issued for the host
- * under which the executor registered. Kerberos gives a stronger proof, but this check keeps other
- * servers from ever receiving a ticket. The trust store may therefore be that of the Java runtime.
+ * under which the executor registered. Kerberos gives a stronger proof, so this check only serves
+ * to keep an impostor from receiving a ticket. The default trust store of the Java runtime is
+ * sufficient for that.
  *
  * <p>Sessions are never resumed. A resumed session would carry the certificates of an earlier
- * connection, and connections are few and long-lived.
+ * connection, and resumption would save little because connections are few and long-lived.
  */
 public final class RpcTls {
   /** The name of the internal port in {@link TlsKeys#LISTENERS}. */

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's side of the handshake. The two sides take turns, so a frame that arrives while the
- * previous one is being processed violates the protocol. The state needs no lock, because only one
- * step runs at a time.
+ * The server's side of the Kerberos handshake that opens a connection between two daemons. The two
+ * sides take turns, so a frame that arrives while the previous one is being processed violates the
+ * protocol. The state needs no lock, because only one step runs at a time.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {

@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
 
 /**
  * Starts TLS on a new connection if its first byte belongs to a TLS handshake. Other connections
- * continue in clear text to the Kerberos handshake, which rejects them with a message. This message
- * shows a daemon that is not configured for TLS which setting to change; a failed TLS handshake
- * could not carry such a message.
+ * continue in clear text to the Kerberos handshake, which rejects them with a message. A caller
+ * that is not configured for TLS thus learns which setting to change. A failed TLS handshake could
+ * not carry such a message.
  */
 final class TlsDetector extends ByteToMessageDecoder {
   private static final int TLS_HANDSHAKE = 22;

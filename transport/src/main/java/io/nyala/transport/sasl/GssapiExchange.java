@@ -15,18 +15,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The server's side of one SASL GSSAPI handshake, RFC 4752, section 3.2.
  *
- * <p>In contrast to the Java runtime's own server, it works with pure-sasl 0.6.2, the library under
- * PyHive and impyla. That library chooses the strongest security layer. But PyHive and impyla then
- * swap wrapping and unwrapping, so that their first message fails. If unprotected messages are
- * allowed, for example behind TLS, this class answers such a choice with a second offer that
- * contains only {@code auth}, which they accept.
+ * <p>Unlike the JDK's SASL server, this class works with the Python clients PyHive and impyla.
+ * Their SASL library, pure-sasl 0.6.2, always chooses the strongest security layer that is offered.
+ * However, these clients confuse the wrap and unwrap operations, so their first protected message
+ * fails. As a workaround, this class sends such a client a second offer that contains only {@code
+ * auth} (no protection), which the client accepts. It does so only if unprotected messages are
+ * allowed, for example behind TLS.
  */
 final class GssapiExchange implements SaslAcceptor.Handshake {
   private static final int MAX_MESSAGE_BYTES = 0xFF_FFFF;
 
   /**
    * The longest message that pure-sasl accepts by default. PyHive and impyla do not change the
-   * default, so the value identifies them.
+   * default, so a client that announces this value is assumed to be one of them.
    */
   private static final int PURE_SASL_MAX_MESSAGE_BYTES = 65_536;
 
@@ -170,8 +171,8 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
   }
 
   /**
-   * Rejects messages that are repeated, late or out of order, because they do not come from the
-   * client.
+   * Rejects messages that are repeated, late or out of order, because such messages indicate a
+   * replay or tampering.
    */
   static void requireInSequence(MessageProp properties) throws SaslException {
     if (properties.isDuplicateToken()

@@ -15,7 +15,10 @@ public final class TicketTimeException extends SaslException {
     super(message, cause);
   }
 
-  /** Turns a refusal into this exception if its cause is related to time; empty otherwise. */
+  /**
+   * Returns a TicketTimeException if the ticket was refused for a reason related to time, and empty
+   * otherwise.
+   */
   static Optional<TicketTimeException> of(SaslException refusal) {
     return TicketTime.reasonOf(refusal).map(reason -> new TicketTimeException(reason, refusal));
   }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
  * one. Otherwise the pool creates a thread. Tasks wait only when the pool has its maximum number of
  * threads.
  *
- * <p>Java's standard pools behave differently. Some create a thread for every task until they are
- * full, which costs more than a small query. The others queue tasks although they could still
- * create threads.
+ * <p>Java's standard pools behave differently. Below its core size, a standard pool creates a
+ * thread for every task even if other threads are idle, and creating a thread costs more than a
+ * small query. Above its core size, it queues tasks although it could still create threads.
  */
 public final class ThreadPool {
   private static final long IDLE_SECONDS = 60;

@@ -48,7 +48,8 @@ public final class ServerTls {
   };
 
   /**
-   * @param context ready-made context for listeners that need no trust managers of their own
+   * @param context a TLS context initialized with these keys, for ports that do not verify client
+   *     certificates
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Identity(KeyManager[] keys, SSLContext context) {}

@@ -11,10 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the connections of a port that have not authenticated yet, and limits their number, in
- * total and for each address. Above a limit, it closes the oldest unauthenticated connection.
- * Clients that connect and then send nothing, or send slowly, thus cannot keep others from
- * authenticating. Thread-safe.
+ * Tracks the connections of a port that have not authenticated yet. Limits their number, both in
+ * total and per client address. Above a limit, it closes the oldest unauthenticated connection.
+ * This prevents silent or slow clients from locking out other clients. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class PendingConnections {
@@ -28,8 +27,8 @@ public final class PendingConnections {
   private final Map<SocketChannel, InetAddress> pending = new LinkedHashMap<>();
 
   /**
-   * @param limit maximum number of unauthenticated connections; half of them may come from one
-   *     address
+   * @param limit maximum number of unauthenticated connections; at most half of them may come from
+   *     one address
    */
   public PendingConnections(int limit) {
     this.limit = limit;

@@ -10,10 +10,10 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * A small key-value store in ZooKeeper that the coordinators of a cluster share. The entries
- * outlive the coordinators that wrote them. A name can have several parts, separated by slashes.
- * Only coordinators can read or write the entries. Thread-safe. All methods throw a {@link
- * NyalaException} of kind STORAGE_ERROR if ZooKeeper refuses a request.
+ * A small key-value store in ZooKeeper, shared by the coordinators of a cluster. The entries
+ * outlive the coordinators that wrote them. The name of an entry can have several parts, separated
+ * by slashes. Only coordinators can read or write the entries. Thread-safe. All methods throw a
+ * {@link NyalaException} of kind STORAGE_ERROR if ZooKeeper refuses a request.
  */
 public final class SharedEntries {
   private final CuratorFramework curator;
@@ -86,7 +86,7 @@ public final class SharedEntries {
         });
   }
 
-  /** Returns the top-level names: the part before the first slash of each entry's name. */
+  /** Returns the first part (up to the first slash) of the entries' names. */
   public List<String> names() {
     return children(path);
   }

@@ -33,9 +33,10 @@ public final class ZooKeeperConnection implements AutoCloseable {
   }
 
   /**
-   * Connects, authenticated by Kerberos. Waits for ZooKeeper.
+   * Connects to ZooKeeper with Kerberos authentication, and blocks until the connection is
+   * established. Waits for ZooKeeper.
    *
-   * @throws NyalaException STORAGE_ERROR if it cannot be reached within {@code wait}
+   * @throws NyalaException STORAGE_ERROR if ZooKeeper cannot be reached within {@code wait}
    */
   public static ZooKeeperConnection secure(
       ZooKeeperConfig config, String principal, Path keytab, Duration wait) {
@@ -112,7 +113,10 @@ public final class ZooKeeperConnection implements AutoCloseable {
     return accessControl.getAclForPath(path);
   }
 
-  /** Lets every client read the node, and the children that this process creates below it. */
+  /**
+   * Makes the node readable for every client. The children that this process creates below the node
+   * are readable too.
+   */
   void makeWorldReadable(String path) {
     accessControl.makeWorldReadable(path);
   }

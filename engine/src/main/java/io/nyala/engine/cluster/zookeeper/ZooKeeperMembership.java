@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The executors that are registered in ZooKeeper, kept up to date by ZooKeeper watches. A
- * registration contains the principal that its executor authenticates as. Registrations with a
- * principal outside of the cluster are always ignored. Thread-safe.
+ * The executors that are registered in ZooKeeper, kept up to date by ZooKeeper watches. Each
+ * registration contains the Kerberos principal of its executor. A registration is ignored if its
+ * principal does not belong to the cluster. Thread-safe.
  */
 public final class ZooKeeperMembership implements ClusterMembership, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperMembership.class);

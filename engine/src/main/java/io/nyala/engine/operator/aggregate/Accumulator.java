@@ -25,9 +25,9 @@ public interface Accumulator {
   Vector[] state(int from, int count);
 
   /**
-   * Returns the partial results of groups that consist of a single row each, if they follow
-   * directly from the arguments. Returns null if the caller has to compute them by adding each row
-   * to a new group.
+   * Computes a partial result for each row directly from the arguments, as if each row were a group
+   * of its own. Returns null if this accumulator has no such shortcut; the caller then adds each
+   * row to a new group.
    */
   default Vector @Nullable [] statesOfRows(Vector[] arguments, int count) {
     return null;
@@ -45,7 +45,7 @@ public interface Accumulator {
   }
 
   /**
-   * Returns an upper bound for the additional heap bytes that adding {@code count} rows takes,
+   * Returns an upper bound for the additional heap bytes that are needed to add {@code count} rows,
    * assuming that each row starts a new group.
    *
    * @param groups the current number of groups

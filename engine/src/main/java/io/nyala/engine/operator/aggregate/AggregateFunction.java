@@ -76,8 +76,8 @@ final class AggregateFunction {
   }
 
   /**
-   * Adds rows or partial results. An error is tagged with the view or policy that contains the
-   * call.
+   * Adds rows or partial results. If the call comes from a view or a security policy, an error is
+   * tagged with that origin.
    */
   private void accumulate(int[] groups, int count, DecodedColumn[] columns) {
     try {
@@ -179,7 +179,7 @@ final class AggregateFunction {
 
   /**
    * Discards the combinations that a DISTINCT call has seen. The caller guarantees that none of
-   * them occurs again.
+   * these combinations occurs again.
    */
   void clearDistinctValues() {
     if (distinctValues != null) {

@@ -203,9 +203,9 @@ public final class AggregationOperator extends SpillingOperator {
   }
 
   /**
-   * Ends the round and returns the frequent keys. A round that passes rows through still groups the
-   * rows with these keys, because a single task of the final step would otherwise receive all these
-   * rows.
+   * Ends the current round of the partial aggregation, and returns the frequent keys. Rows with
+   * these keys are grouped even if the next round passes other rows through. Otherwise a single
+   * task of the final aggregation would receive all rows of such a key.
    */
   private DecodedColumn[] endRoundAndFindFrequentKeys(GroupTable previousTable) {
     boolean isPassThrough = partialPolicy.mode() == PartialAggregationPolicy.Mode.PASS_THROUGH;

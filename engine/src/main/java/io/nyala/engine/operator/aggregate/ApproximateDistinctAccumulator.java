@@ -122,8 +122,8 @@ final class ApproximateDistinctAccumulator implements Accumulator {
 
   @Override
   public long growthBytes(DecodedColumn[] arguments, int groupCount, int count) {
-    // Heuristic: a batch spread over many groups creates only small sketches, and a batch with few
-    // groups can grow only a few sketches to their full size.
+    // This estimate is a heuristic. If a batch touches many groups, their sketches stay small. If
+    // it touches few groups, only these few sketches can grow to their full size.
     long fullSketchBytes = Math.min(count, Math.max(16L, count / 64)) * MAX_SKETCH_BYTES;
     return fullSketchBytes + (SKETCH_OVERHEAD_BYTES + 64L) * count + 8L * (groupCount + count);
   }

@@ -17,9 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * COLLECT_LIST and COLLECT_SET: the values of a group that are not NULL, in the order of their
- * arrival. COLLECT_SET keeps each value once. All values are in one column store; the values of a
- * group form a linked list. The partial result is the array itself.
+ * COLLECT_LIST and COLLECT_SET: collects the non-NULL values of each group in arrival order.
+ * COLLECT_SET keeps each value once. All values are in one column store; the values of a group form
+ * a linked list. The partial result is the array itself.
  */
 final class CollectAccumulator implements Accumulator {
   /**
@@ -30,12 +30,14 @@ final class CollectAccumulator implements Accumulator {
 
   private final ColumnStore values;
 
-  /** Per row, the next row of the same group plus 1, or 0 if there is none. */
+  /**
+   * For each row, the number of the next row in the same group plus 1; 0 if there is no next row.
+   */
   private final IntPages nextRows = new IntPages();
 
   /**
-   * Per group, its first row plus 1. {@link #lastRows} holds the last row plus 1, {@link #sizes}
-   * the number of rows.
+   * For each group, the number of its first row plus 1. Likewise, {@link #lastRows} holds the
+   * number of the last row plus 1, and {@link #sizes} holds the row count.
    */
   private final IntPages firstRows = new IntPages();
 

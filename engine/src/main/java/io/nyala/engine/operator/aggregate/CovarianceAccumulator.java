@@ -34,7 +34,10 @@ final class CovarianceAccumulator implements Accumulator {
     REGR_R2
   }
 
-  /** Indexes of the DOUBLE columns in the state, which follow the count. */
+  /**
+   * Indexes of the DOUBLE columns of the state. In a partial result these columns come after the
+   * count column.
+   */
   private static final int FIRST_MEAN = 0;
 
   private static final int SECOND_MEAN = 1;

@@ -14,17 +14,21 @@ import org.jspecify.annotations.Nullable;
  * SUM and AVG over decimals, computed in 128 bits. As in Hive, the result of a group becomes NULL
  * permanently once its sum has more than 38 digits. AVG divides once per group.
  *
- * <p>A sum is represented as {@code overflows · 2⁶⁴ + sum}, where {@code sum} is signed. Most sums
- * fit into a long, so that adding a row changes only {@code sum}.
+ * <p>A sum is represented as {@code overflows · 2⁶⁴ + low}, where {@code low} is a signed long and
+ * {@code overflows} counts its carries. Most sums fit into a long, so adding a row usually changes
+ * only {@code low}.
  */
 final class DecimalSumAccumulator implements Accumulator {
-  /** If the absolute value of a sum's upper half is at most this, the sum has at most 38 digits. */
+  /**
+   * A sum certainly has at most 38 digits if the absolute value of its upper 64 bits does not
+   * exceed this bound.
+   */
   private static final long MAX_SAFE_HIGH_HALF = 1L << 61;
 
   /**
    * Marks a partial SUM that has exceeded 38 digits. The marker is stored in the upper 64 bits, and
-   * the lower 64 bits are 0. NULL cannot be the marker, because a merge ignores NULL as the result
-   * of an empty group.
+   * the lower 64 bits are 0. NULL cannot be the marker, because NULL already represents an empty
+   * group, which a merge ignores.
    */
   private static final long OVERFLOW_MARKER = Long.MIN_VALUE;
 
@@ -132,7 +136,8 @@ final class DecimalSumAccumulator implements Accumulator {
   }
 
   /**
-   * Adds to the sum and the row count of a group. The sum cannot overflow 128 bits before 2⁶⁴ rows.
+   * Adds to the sum and the row count of a group. With 64-bit values, it would take 2⁶⁴ rows to
+   * overflow the 128-bit sum.
    *
    * @param carries multiples of 2⁶⁴ to add
    * @param value signed value to add

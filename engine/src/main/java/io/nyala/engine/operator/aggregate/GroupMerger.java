@@ -37,7 +37,8 @@ final class GroupMerger implements AutoCloseable {
   private static final int MAX_PARTITIONING_LEVEL = 6;
 
   /**
-   * If one child partition has more than this share of the rows, the child is not divided again.
+   * After a partition is split, a child partition is not split again if it received more than this
+   * fraction of the rows.
    */
   private static final double MAX_USEFUL_PARTITION_SHARE = 0.9;
 
@@ -178,7 +179,10 @@ final class GroupMerger implements AutoCloseable {
     return keyColumns.length == 0 ? 1 : groups.size();
   }
 
-  /** Reads the files of the partition. Returns false while some of them are still to be read. */
+  /**
+   * Reads the spill files of the current partition into the hash table. Returns false if the files
+   * have not been read completely yet.
+   */
   private boolean load(GroupTable groups) {
     SpillReader current = reader;
     while (current != null) {

@@ -4,10 +4,10 @@ import io.nyala.engine.spill.SpillFile;
 import java.util.List;
 
 /**
- * A partition of groups on disk. All its keys had the same partition number at each level of
- * partitioning, so each group is in exactly one partition. File 0 holds partial results. File i
+ * One partition of the groups that an aggregation has spilled. Groups are partitioned by the hash
+ * of their keys, so each group is in exactly one partition. File 0 holds partial results. File i
  * holds the distinct values that the i-th DISTINCT call has seen, as rows of keys and arguments.
- * These values cannot be merged, but must be added again.
+ * Unlike partial results, these values cannot be merged; they are aggregated again as input rows.
  *
  * @param level number of times that the groups have been partitioned before
  */

@@ -11,7 +11,9 @@ import java.util.Arrays;
 final class PartialAggregationPolicy {
   /** How a round treats its rows. */
   enum Mode {
-    /** Collects as many groups as possible and measures how many rows share a group. */
+    /**
+     * Keeps as many groups as possible, and measures how much grouping reduces the number of rows.
+     */
     TRIAL,
     /**
      * Emits the groups before they outgrow the processor's cache. Used if rows with equal keys are
@@ -26,34 +28,41 @@ final class PartialAggregationPolicy {
   private static final int CACHE_RESIDENT_GROUPS = 1 << 14;
 
   /**
-   * Ratio of groups to rows above which grouping costs more than it saves, if the groups fit into
-   * the cache.
+   * Largest ratio of groups to input rows at which grouping is worth its cost. Applies while the
+   * groups fit into the CPU cache.
    */
   private static final double MAX_USEFUL_GROUP_RATIO = 0.8;
 
   /**
-   * Like {@link #MAX_USEFUL_GROUP_RATIO}, if the groups do not fit into the cache, which makes
-   * grouping more expensive.
+   * Like {@link #MAX_USEFUL_GROUP_RATIO}, but for groups that exceed the CPU cache. Grouping is
+   * more expensive in that case.
    */
   private static final double MAX_USEFUL_GROUP_RATIO_UNCACHED = 0.5;
 
   /**
-   * If the rate of new groups stays above this share of its earlier value, keeping more groups in
-   * memory would not reduce the output. The threshold is chosen so that a million distinct keys in
-   * random order fall below it, because a growing share of their rows finds an existing group.
+   * Threshold for a steady rate of new groups per row. The rate is steady if it stays above this
+   * fraction of its earlier value. Keeping more groups in memory would then not reduce the output.
+   * The value is chosen so that a million distinct keys in random order do not count as steady:
+   * with such input, more and more rows find an existing group.
    */
   private static final double STEADY_RATE_THRESHOLD = 0.98;
 
   /**
-   * If more than this share of the first rows have a new group, grouping is useless and the trial
-   * ends.
+   * If more than this fraction of a trial's first rows start a new group, grouping is useless and
+   * the trial ends.
    */
   private static final double ALL_DIFFERENT_THRESHOLD = 0.99;
 
-  /** The mode that a trial chooses stays in effect for this factor times the trial's row count. */
+  /**
+   * After a trial over n rows, the chosen mode is used for the next {@code n *
+   * TRIAL_VALIDITY_FACTOR} rows.
+   */
   private static final int TRIAL_VALIDITY_FACTOR = 16;
 
-  /** A key is frequent if at least one in this many rows of a batch has it. */
+  /**
+   * A key is frequent if it occurs in at least {@code 1 / FREQUENT_KEY_DIVISOR} of the rows of a
+   * batch.
+   */
   private static final int FREQUENT_KEY_DIVISOR = 256;
 
   private Mode mode = Mode.TRIAL;

@@ -217,9 +217,9 @@ final class PercentileAccumulator implements Accumulator {
   }
 
   /**
-   * Returns an upper bound that assumes that the largest group doubles its capacity. The old and
-   * the new arrays of that group then exist at the same time, and sorting needs additional
-   * temporary arrays.
+   * Returns an upper bound for the additional heap bytes. The bound assumes that the largest group
+   * doubles its capacity. The old and the new arrays of that group then exist at the same time, and
+   * sorting needs additional temporary arrays.
    */
   @Override
   public long growthBytes(DecodedColumn[] arguments, int groupCount, int count) {

@@ -137,7 +137,8 @@ final class Quantiles {
 
   /**
    * Combines neighboring values until at most {@code maxBins} remain, starting with the closest
-   * pairs. Each pass combines pairs only, so that a dense region becomes many means instead of one.
+   * pairs. In one pass a value is combined with at most one neighbor, so that a dense region does
+   * not collapse into a single bin.
    */
   private void mergeNearestValues() {
     while (size > maxBins) {
@@ -210,8 +211,8 @@ final class Quantiles {
   }
 
   /**
-   * Returns the quantile as Hive computes it from a histogram: interpolated between the first bin
-   * at which the cumulative count reaches the fraction and the bin before it.
+   * Returns the quantile as Hive computes it from a histogram. Finds the first bin at which the
+   * cumulative count reaches the fraction, and interpolates between that bin and the previous bin.
    */
   double histogramQuantile(double fraction) {
     compact();

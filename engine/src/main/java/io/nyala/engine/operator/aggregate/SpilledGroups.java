@@ -160,8 +160,9 @@ final class SpilledGroups implements AutoCloseable {
       }
       long[] hashes = new long[count];
       ColumnHash.hashRows(Arrays.copyOf(columns, hashedColumns), count, hashes);
-      // The hash selects the task, and the first rehash selects the driver. Rehash again, so that
-      // the partition is independent of both and of the partitions of earlier levels.
+      // The exchange uses the plain hash to choose the task, and the hash after one rehash to
+      // choose the driver. Rehash once more for each spill level, so that the spill partition is
+      // independent of the task, the driver and the partitions of earlier levels.
       for (int i = 0; i < level + 2; i++) {
         ColumnHash.rehash(hashes, count);
       }

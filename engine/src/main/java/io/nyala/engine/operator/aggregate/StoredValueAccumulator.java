@@ -10,12 +10,12 @@ import io.nyala.spi.vector.Vector;
 import java.util.Arrays;
 
 /**
- * Functions whose state is one of their input values: MIN and MAX of any type, and the value of a
- * scalar subquery. The values are in a column store, which is compacted when most of its values are
- * outdated.
+ * Aggregate functions whose state is one of their input values: MIN and MAX of any type, and the
+ * single value of a scalar subquery. The values are in a column store, which is compacted when most
+ * of its values have been replaced by later ones.
  */
 final class StoredValueAccumulator implements Accumulator {
-  /** The value that a group keeps. */
+  /** Selects which input value each group keeps. */
   enum Retention {
     SMALLEST,
     LARGEST,
@@ -31,7 +31,9 @@ final class StoredValueAccumulator implements Accumulator {
   private final DataType type;
   private final Retention retention;
 
-  /** Per group, the row in the store plus 1, or 0 if there is none. */
+  /**
+   * For each group, the row number of its value in the store plus 1; 0 if the group has no value.
+   */
   private final LongPages rows = new LongPages();
 
   private ColumnStore values;
@@ -62,8 +64,8 @@ final class StoredValueAccumulator implements Accumulator {
     if (needsCompaction()) {
       compact();
     }
-    // finds the best position of this batch for each group first, so that each group stores at most
-    // one value per batch
+    // First find the position of each group's smallest or largest value in this batch, so that each
+    // group stores at most one value per batch.
     int[] positions = new int[count];
     int touchedCount = 0;
     int base = values.size();

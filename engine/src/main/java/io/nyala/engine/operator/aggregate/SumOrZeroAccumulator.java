@@ -8,8 +8,8 @@ import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sum that is 0 for a group without rows, where SUM is NULL. The partial results are those of
- * SUM.
+ * Like SUM, but returns 0 instead of NULL for a group without rows. The partial results are those
+ * of SUM.
  */
 record SumOrZeroAccumulator(Accumulator sum) implements Accumulator {
   @Override

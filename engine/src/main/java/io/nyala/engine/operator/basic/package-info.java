@@ -1,5 +1,5 @@
 /**
- * Simple operators that limit, list or unnest rows and keep no state beyond the current batch. Read
+ * Simple operators: LIMIT, VALUES and UNNEST. They keep no rows beyond the current batch. Read
  * {@link io.nyala.engine.operator.basic.LimitOperator} first.
  */
 @NullMarked

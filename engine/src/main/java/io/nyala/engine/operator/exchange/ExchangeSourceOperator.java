@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Emits the rows that other tasks send, in the order of their arrival. */
 public final class ExchangeSourceOperator implements SourceOperator {
-  /** Name of the fault injection point that each received batch triggers. */
+  /**
+   * Name of a fault injection point for tests. The operator reaches it once for each received
+   * batch.
+   */
   public static final String EXCHANGE_FAULT = "task.exchange";
 
   private final OperatorContext context;

@@ -34,9 +34,9 @@ public final class RowRouter {
    * @param bucketHash Hive's bucket hash over the routing columns; null unless the routing is
    *     BUCKET
    * @param bucketConsumers the consumer of each bucket; if empty, buckets are assigned to consumers
-   *     in turn
-   * @param frequentKeys detects skewed keys, whose rows HASH routing spreads over several tasks;
-   *     null if keys must not be spread
+   *     round-robin
+   * @param frequentKeys detects skewed keys, so that HASH routing can spread their rows over
+   *     several tasks; null if all rows of a key must go to one task
    */
   public RowRouter(
       OperatorContext context,

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last operator of a plan fragment whose output several other fragments read. It waits for
- * writes to disk, but never for a reader.
+ * The last operator of a plan fragment that has several consuming fragments. It waits for writes to
+ * disk, but never for a consumer.
  */
 public final class SharedOutputOperator implements Operator {
   private final OperatorContext context;

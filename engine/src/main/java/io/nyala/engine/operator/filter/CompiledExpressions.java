@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates expressions with loops that the {@code semantics} module generates. The generated code
- * is cached by the shape of the expression for the whole process.
+ * Evaluates expressions with loops that the {@code semantics} module generates. The process caches
+ * the generated code, and expressions with the same structure share it.
  */
 public final class CompiledExpressions implements ProcessorFactory {
   /**
-   * If at most one in this many rows passes the filter, the other columns are decoded only for the
-   * passing rows.
+   * If at most {@code 1 / SELECTIVE_FILTER_DIVISOR} of the rows pass the filter, the columns that
+   * the filter does not read are decoded only for the passing rows.
    */
   private static final int SELECTIVE_FILTER_DIVISOR = 4;
 

@@ -14,12 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link PageProcessor} on each batch. It first waits for the runtime filters that it
- * applies. If expressions produce long strings, it processes fewer rows at a time, down to a single
- * row.
+ * Runs a {@link PageProcessor} on each batch. The operator accepts no input until its runtime
+ * filters are ready. If expressions produce long strings, it processes fewer rows at a time, down
+ * to a single row.
  */
 public final class FilterProjectOperator implements Operator {
-  /** Size in bytes of a string column below which batches are not made smaller. */
+  /**
+   * A string column of at least this many bytes is considered long. Only long string columns make
+   * the operator process fewer rows at a time.
+   */
   private static final int LONG_STRING_BYTES = 256 << 10;
 
   private final OperatorContext context;
@@ -37,8 +40,8 @@ public final class FilterProjectOperator implements Operator {
   private int rowsPerStep;
 
   /**
-   * Size in bytes of the long strings that the last processed rows produced; 0 if all strings were
-   * short. {@link #longStringRows} is the number of these rows.
+   * Total bytes of the long string columns in the most recent output; 0 if there were none. {@link
+   * #longStringRows} is the number of rows that produced them.
    */
   private long longStringBytes;
 

@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates expressions with the interpreter of the {@code semantics} module. It is slower than
- * generated code, and tests compare generated code with it.
+ * Evaluates expressions with the interpreter of the {@code semantics} module. The interpreter is
+ * slower than generated code. Tests use it as the reference for generated code.
  */
 public final class InterpretedExpressions implements ProcessorFactory {
   @Override

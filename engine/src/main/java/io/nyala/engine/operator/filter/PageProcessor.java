@@ -8,8 +8,8 @@ import io.nyala.spi.vector.VectorBatch;
 public interface PageProcessor {
   /**
    * Returns the projected rows that pass the filter and then the runtime filters. The result can
-   * have no rows. Its columns are loaded. Columns that neither the filter nor the runtime filters
-   * read are not decoded if no row passes.
+   * have no rows. Its columns are loaded. If no row passes, only the columns that the filters read
+   * are decoded.
    *
    * @throws io.nyala.spi.error.NyalaException if an expression fails for a row on which it is
    *     evaluated

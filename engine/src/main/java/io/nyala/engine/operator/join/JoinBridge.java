@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the build side from the build pipeline to the drivers of the probe side: a table in memory
- * and, if memory was short, rows on disk.
+ * Passes the build side of a join from the build pipeline to the drivers of the probe pipeline. The
+ * build side consists of a hash table in memory and, if memory was short, spilled rows on disk.
  *
  * <ul>
  *   <li>The table <em>may contain only a part of the build rows</em>. Use {@link #buildSummary} for
- *       questions about all of them.
+ *       facts about the whole build side.
  *   <li>A probing driver can cause the table to be written to disk. Drivers therefore read the
  *       table only between {@link #tryAcquireTable} and {@link #releaseTable}, and keep no
  *       reference to it afterwards.
@@ -53,7 +53,7 @@ public final class JoinBridge {
   private volatile @Nullable SpilledJoin spilled;
   private volatile BuildSummary buildSummary = new BuildSummary(true, false);
 
-  // guarded by this
+  // The fields below are guarded by this object's monitor.
   private int unfinishedProbes;
   private int openProbes;
   private int openOperators;
@@ -84,8 +84,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Adds a skewed key whose build rows another task has copied to this task. Any driver may receive
-   * probe rows with this key from then on.
+   * Registers a skewed key. Another task has replicated the build rows of that key to this task.
+   * Any driver may receive probe rows with this key from then on.
    *
    * @return false if the key cannot be accepted, because a driver has ended or may end before all
    *     its rows have arrived
@@ -100,7 +100,7 @@ public final class JoinBridge {
     return true;
   }
 
-  /** Returns the frequent keys that other tasks have copied to this one. */
+  /** Returns the skewed keys whose build rows other tasks have replicated to this task. */
   List<ReplicatedKey> replicatedKeys() {
     return replicatedKeys;
   }
@@ -126,7 +126,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Helps to build the table, if there is work to share. Call it before the table {@link #isReady}.
+   * Runs one step of a parallel table build, if such a build is in progress. Call it only while
+   * {@link #isReady} is false.
    */
   void helpBuild() {
     ParallelTableBuild sharedBuild = parallelBuild;

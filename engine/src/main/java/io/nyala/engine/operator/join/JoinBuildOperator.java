@@ -26,10 +26,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the build side of a join. It keeps one row per key if the join only tests whether a
- * match exists and has no further condition. When memory is short, it writes half of the partitions
- * that are still in memory to disk. Later rows of these partitions are also written to disk. The
- * operator is the last one of its pipeline.
+ * Collects the build side of a join. A semi, anti or mark join without a residual condition only
+ * tests whether a match exists, so the operator keeps one row per key for it. When memory is short,
+ * it writes half of the partitions that are still in memory to disk. Later rows of these partitions
+ * are also written to disk. The operator is the last one of its pipeline.
  */
 public final class JoinBuildOperator extends SpillingOperator {
   private final OperatorContext context;
@@ -276,8 +276,8 @@ public final class JoinBuildOperator extends SpillingOperator {
   }
 
   /**
-   * Returns the matched flags to write with the rows. All are false, because probing has not
-   * started.
+   * Returns the "has matched" flag of each build row for the spill file, or null if the join does
+   * not track matches. All flags are false, because probing has not started.
    */
   private @Nullable IntPredicate matchedFlags() {
     return properties.tracksBuildMatches() ? row -> false : null;
@@ -405,7 +405,7 @@ public final class JoinBuildOperator extends SpillingOperator {
     bridge.publish(properties, table, onDisk, new BuildSummary(empty, nullKeysSeen));
   }
 
-  /** Does a part of the work on a shared table, and publishes the table when it is complete. */
+  /** Runs one step of the parallel table build, and publishes the table when it is complete. */
   private void continueParallelBuild(ParallelTableBuild current) {
     current.runNextStep();
     JoinTable table = current.table();
@@ -424,8 +424,8 @@ public final class JoinBuildOperator extends SpillingOperator {
 
   @Override
   public boolean isFinished() {
-    // The work is done here because, once the upstream operators have closed, the driver calls no
-    // other method.
+    // isFinished() also advances the build, because the driver calls no other method once the
+    // upstream operators have closed.
     advance();
     ParallelTableBuild current = parallelBuild;
     if (current != null && !isClosed()) {

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins probe batches with a table, one batch at a time. It returns pairs of matching rows as it
- * finds them. A spilled join may join one batch with several tables. After the last table, this
- * class returns the probe rows that outer, semi, anti and mark joins emit according to their match
- * status. Memory is charged to the operator's account. Not thread-safe.
+ * finds them. A spilled join may join one batch with several tables. Outer, semi, anti and mark
+ * joins also emit probe rows depending on whether these rows matched. This class returns such rows
+ * after the last table. Memory is charged to the operator's account. Not thread-safe.
  */
 final class JoinOutput {
   /**
-   * Number of pairs that is sufficient to estimate the width of the next pairs. A full batch is
-   * sufficient even if it has fewer pairs.
+   * Minimum number of row pairs from which the row width of the next output is estimated. A full
+   * batch is used for the estimate even if it has fewer pairs.
    */
   private static final int MIN_SAMPLE_PAIRS = 100;
 
@@ -46,8 +46,8 @@ final class JoinOutput {
   private int pendingPairs;
 
   /**
-   * Number of candidate pairs to look at next. It depends on the width of earlier pairs; 0 before
-   * the first batch.
+   * Maximum number of candidate pairs to check in the next step. The limit is lower if earlier
+   * output rows were wide. It is 0 before the first batch.
    */
   private int candidateLimit;
 
@@ -180,7 +180,7 @@ final class JoinOutput {
   }
 
   /**
-   * Chooses the number of candidate pairs to look at next.
+   * Updates {@link #candidateLimit} from the size of the most recent output.
    *
    * @param bytes size of the pairs that were found last
    */
@@ -225,8 +225,8 @@ final class JoinOutput {
   }
 
   /**
-   * Returns the rows of a processed probe batch that the join emits according to their match
-   * status, such as the unmatched rows of a LEFT join.
+   * Returns the probe rows whose output depends on whether they matched, such as the unmatched rows
+   * of a LEFT join. Call it after the probe batch has been joined with all tables.
    */
   private @Nullable VectorBatch emitByMatchStatus(ProbeBatch current) {
     return switch (properties.kind()) {
@@ -263,8 +263,8 @@ final class JoinOutput {
   }
 
   /**
-   * Starts to return the build rows that the join emits according to their match status, such as
-   * the unmatched rows of a RIGHT join.
+   * Prepares to return the build rows whose output depends on whether they matched, such as the
+   * unmatched rows of a RIGHT join.
    */
   void startBuildRows(JoinTable joinTable) {
     table = joinTable;

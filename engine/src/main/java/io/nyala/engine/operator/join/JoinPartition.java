@@ -3,8 +3,8 @@ package io.nyala.engine.operator.join;
 import io.nyala.engine.spill.SpillFile;
 
 /**
- * A partition of build and probe rows on disk. Their keys had the same partition number at each
- * level of partitioning, so these rows cannot match rows of other partitions.
+ * One partition of a spilled join: a file of build rows and a file of probe rows. Both sides are
+ * partitioned by the hash of their keys, so these rows cannot match rows of other partitions.
  *
  * @param level number of times that the rows have been partitioned before
  */

@@ -13,8 +13,8 @@ final class JoinPartitioning {
    * Writes the partition number of each row into {@code numbers}.
    *
    * @param hashes hashes of the rows' keys, which are the same at every level; overwritten
-   * @param nullKeys flags of rows that cannot match; they are distributed evenly, so that many of
-   *     them do not form one large partition; null if there are none
+   * @param nullKeys flags of the rows with a NULL key, or null if there are no such rows. These
+   *     rows cannot match, so they are distributed round-robin instead of filling one partition.
    */
   static void assignPartitions(
       long[] hashes,
@@ -23,8 +23,9 @@ final class JoinPartitioning {
       int level,
       int partitions,
       int[] numbers) {
-    // The hash selects the task, and the first rehash selects the driver. Rehash again, so that
-    // the partition is independent of both and of the partitions of earlier levels.
+    // The exchange uses the plain hash to choose the task, and the hash after one rehash to choose
+    // the driver. Rehash once more for each spill level, so that the spill partition is independent
+    // of the task, the driver and the partitions of earlier levels.
     for (int i = 0; i < level + 2; i++) {
       ColumnHash.rehash(hashes, count);
     }

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>pairs of matching rows, as they are found
- *   <li>after each probe batch, the probe rows that outer, semi, anti and mark joins emit according
- *       to their match status
- *   <li>after the last probe batch of the last driver, the build rows that such joins emit
- *       according to their match status
+ *   <li>after each probe batch, the matched or unmatched probe rows of an outer, semi, anti or mark
+ *       join
+ *   <li>after the last probe batch of the last driver, the matched or unmatched build rows of an
+ *       outer, semi or anti join
  * </ol>
  *
  * <p>Probe rows whose build rows may be on disk are written to disk as well. When all drivers have
@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class JoinProbeOperator implements Operator {
   private enum ProbePhase {
     STREAMING,
-    /** The last driver emits build rows according to their match status. */
+    /**
+     * The last driver emits the unmatched build rows or, for a RIGHT_SEMI join, the matched ones.
+     */
     BUILD_ROWS,
     /** Waits until all drivers have read their input. */
     WAITING,
@@ -61,7 +63,10 @@ public final class JoinProbeOperator implements Operator {
   private boolean usingTable;
   private @Nullable VectorBatch pendingBatch;
 
-  /** Probe rows whose build rows another task has copied to this task. */
+  /**
+   * Probe rows with a skewed key, and the table of that key's build rows. Another task has
+   * replicated the table to this task.
+   */
   private record ReplicatedKeyRows(VectorBatch rows, JoinTable table) {}
 
   private final ArrayDeque<ReplicatedKeyRows> replicatedKeyRows = new ArrayDeque<>();
@@ -134,8 +139,8 @@ public final class JoinProbeOperator implements Operator {
   }
 
   /**
-   * Queues the rows whose keys are skewed keys that other tasks have replicated to this task.
-   * Returns the remaining rows, or null if there are none.
+   * Removes the rows with replicated skewed keys from the batch, and queues them to be joined with
+   * the replicated build rows. Returns the remaining rows, or null if there are none.
    */
   private @Nullable VectorBatch separateReplicatedKeys(
       VectorBatch batch, List<ReplicatedKey> keys) {

@@ -47,7 +47,10 @@ public record JoinProperties(
     return range != null;
   }
 
-  /** Returns whether candidate pairs have to be checked against a further condition. */
+  /**
+   * Returns whether candidate pairs have to be checked against the residual (non-equality) join
+   * condition.
+   */
   boolean needsPairVerification() {
     return hasResidual && (range == null || !range.coversWholeCondition());
   }
@@ -74,8 +77,8 @@ public record JoinProperties(
   }
 
   /**
-   * Returns whether the build rows emitted at the end are those that have matched, instead of those
-   * that have not.
+   * Returns whether the join emits the matched build rows at the end. If false, a join that tracks
+   * build matches emits the unmatched rows.
    */
   boolean emitsMatchedBuildRows() {
     return kind == JoinKind.RIGHT_SEMI;

@@ -31,7 +31,7 @@ final class JoinTable {
   private static final int MAX_CODE_BITS = 62;
   private static final byte MATCHED = 1;
 
-  /** Flag on the head of a list of rows with equal codes: all rows of the list have matched. */
+  /** Flag that is set on the head row of a linked list once all rows of that list have matched. */
   private static final byte ALL_MATCHED = 2;
 
   private static final int MAX_HEADS = 1 << 30;
@@ -59,7 +59,8 @@ final class JoinTable {
   private final long[] slots;
 
   /**
-   * Per row, the previous row with the same code plus 1. Null if no two rows have the same code.
+   * The links of the row lists: for each row, the number of the previously added row with the same
+   * code, plus 1. Null if no two rows have the same code.
    */
   private @Nullable IntPages nextRows;
 
@@ -127,8 +128,9 @@ final class JoinTable {
   }
 
   /**
-   * Returns an upper bound for the bytes that {@link #build} takes in addition to the rows. If
-   * there are too many rows for an array, the result is larger than any possible amount of memory.
+   * Returns an upper bound for the heap bytes that {@link #build} allocates in addition to the
+   * rows. If there are too many rows for an array, the result is larger than any possible amount of
+   * memory.
    */
   static long buildBytes(JoinProperties properties, int rows) {
     if (properties.buildKeys().length == 0) {
@@ -263,7 +265,8 @@ final class JoinTable {
   }
 
   /**
-   * Sorts rows by the part of the table that contains their code.
+   * Groups rows by part for a parallel build. A part is a contiguous range of slots or array
+   * elements, and a row belongs to the part that contains its code.
    *
    * @param codes codes of the rows from {@code from} on
    * @param partShift a part has 2^partShift slots or array elements
@@ -296,8 +299,9 @@ final class JoinTable {
   }
 
   /**
-   * Adds {@linkplain #sortByPart sorted} rows of one part. Rows with lower numbers must have been
-   * added before. Only one thread at a time may add rows to the same part.
+   * Inserts the entries that {@link #sortByPart} produced for one part of the table. Rows with
+   * lower numbers must have been added before. Only one thread at a time may add rows to the same
+   * part.
    *
    * @param end index of the first slot after the part
    * @param overflowEntries receives entries for which the part has no free slot; pass them to
@@ -345,7 +349,7 @@ final class JoinTable {
   /**
    * Links a row to the previous row with the same code.
    *
-   * @param previousRow the previous row with the same code plus 1, or 0 if there is none
+   * @param previousRow the number of that previous row plus 1, or 0 if there is none
    */
   private void link(int row, int previousRow) {
     if (previousRow != 0) {
@@ -371,7 +375,7 @@ final class JoinTable {
     return ranges;
   }
 
-  /** Returns the codes with which {@link #findFirstRows} finds rows. */
+  /** Returns the encoder that converts keys into the codes that {@link #findFirstRows} expects. */
   KeyCodes codes() {
     return codes;
   }

@@ -11,11 +11,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes one number, the code, for all keys of a row. Equal keys have equal codes. If every key
- * is of kind LONG and the product of the build rows' value ranges is small enough, the code is a
- * mixed-radix number with one digit per key. Different keys then have different codes, and rows
- * outside of the ranges match nothing. Otherwise the code is the upper bits of the keys' hash.
- * Immutable.
+ * Encodes all join keys of a row as one number, called the code. Equal keys have equal codes. If
+ * every key is of kind LONG and the product of the build rows' value ranges is small enough, the
+ * code is a mixed-radix number with one digit per key. Different keys then have different codes,
+ * and rows outside of the ranges match nothing. Otherwise the code is the upper bits of the keys'
+ * hash. Immutable.
  */
 final class KeyCodes {
   /** The code of a row that matches no build row. */

@@ -7,8 +7,8 @@ import java.util.Objects;
 /**
  * Computes the result column of a mark join: the three-valued result of IN. A row without a match
  * gives NULL instead of false if the result of some comparison is unknown. A comparison can only be
- * unknown if the probe row or the build row has a NULL key. These few pairs are compared one by
- * one.
+ * unknown if the probe row or the build row has a NULL key. Such pairs are usually rare, and are
+ * compared one by one.
  */
 final class MarkColumn {
   private final OperatorContext context;

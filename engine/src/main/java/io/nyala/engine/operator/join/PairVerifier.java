@@ -62,8 +62,8 @@ final class PairVerifier {
   }
 
   /**
-   * Marks the probe positions for which at least one pair may be equal, because a comparison is
-   * unknown.
+   * Sets {@code unknown} for each probe row that has a possible match: a pair in which no
+   * comparison is false, but some comparison may be unknown because of a NULL.
    */
   void markPossibleMatches(
       ProbeBatch probe,

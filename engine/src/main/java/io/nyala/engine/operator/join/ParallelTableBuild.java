@@ -11,8 +11,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a large join table with the help of all drivers that wait for it. The work consists of two
- * phases with many steps each:
+ * Builds a large join table with the help of all drivers that wait for it. The table is divided
+ * into parts (ranges of slots). The first phase computes the key codes of each range of rows and
+ * sorts them by part. The second phase fills each part. One step handles one range or one part:
  *
  * <pre>
  *   rows:   | codes of a range, sorted by part | codes of a range | …   first phase
@@ -30,8 +31,9 @@ final class ParallelTableBuild {
   static final int MIN_ROWS = 1 << 16;
 
   /**
-   * Smallest number of helpers for a table that is an array indexed by code. Such a table is filled
-   * so fast that sorting is only worthwhile with many helpers.
+   * Smallest number of helping drivers for a parallel build of a dense table (an array indexed by
+   * key code). One thread fills a dense table so fast that the extra sorting pays off only with
+   * many helpers.
    */
   private static final int MIN_HELPERS_FOR_DENSE_TABLE = 4;
 
@@ -59,7 +61,7 @@ final class ParallelTableBuild {
   private final int[][] nullKeyRowsByRange;
   private final long[][] overflowEntriesByPart;
 
-  // guarded by this
+  // The fields below are guarded by this object's monitor.
   private int stepsTaken;
   private int stepsFinished;
   private boolean done;

@@ -27,11 +27,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the rows of one partition on disk. It loads as many build rows into a table as memory
- * allows, and joins all probe rows with the table. If not all build rows fit, it splits the
- * partition into smaller ones. If splitting would not help, it repeats the pass with the next build
- * rows (block nested loops). Between passes it keeps one bit per probe row for the matches found so
- * far. Not thread-safe.
+ * Joins the rows of one spilled partition of a hash join. It loads as many build rows into a table
+ * as memory allows, and joins all probe rows with the table. If not all build rows fit, it splits
+ * the partition into smaller ones. If splitting would not help, it repeats the pass with the next
+ * build rows (block nested loops). Between passes, one bit per probe row records whether the row
+ * has matched. Not thread-safe.
  */
 final class PartitionJoin {
   private enum Step {
@@ -39,7 +39,7 @@ final class PartitionJoin {
     LOADING,
     /** Reads probe rows. */
     PROBING,
-    /** Emits build rows of the table according to their match status. */
+    /** Emits the unmatched build rows of the table or, for a RIGHT_SEMI join, the matched ones. */
     BUILD_ROWS,
     /** Divides the partition into smaller ones. */
     REPARTITIONING,
@@ -48,7 +48,8 @@ final class PartitionJoin {
   }
 
   /**
-   * If one child partition has more than this share of the rows, the child is not divided again.
+   * After a partition is split, a child partition is not split again if it received more than this
+   * fraction of the rows.
    */
   private static final double MAX_USEFUL_PARTITION_SHARE = 0.9;
 
@@ -71,7 +72,10 @@ final class PartitionJoin {
   private long chunkBytes;
   private long bitmapBytes;
 
-  /** Number of the current pass. A chunk consists of the build rows that are loaded in one pass. */
+  /**
+   * Number of the current pass, from 0. Each pass loads one chunk: as many build rows as fit into
+   * memory.
+   */
   private int chunkIndex;
 
   private @Nullable SpillReader probeReader;
@@ -435,7 +439,10 @@ final class PartitionJoin {
     return step == Step.DONE;
   }
 
-  /** Reports that the partition was joined, or was divided into smaller partitions. */
+  /**
+   * Frees the rows in memory, and notifies {@link SpilledJoin} that this partition is done. If the
+   * partition was split, also hands over its child partitions.
+   */
   void close() {
     boolean partitioned = step == Step.DONE && !children.isEmpty();
     List<JoinPartition> next = new ArrayList<>();

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, for each row of a probe batch, the build rows that may match it (its candidates). It looks
- * up the first candidate of all rows at once, and then returns the candidates row by row. It can
- * pause after any candidate. Without equality keys the candidates come from a {@link RangeIndex},
- * or are all build rows.
+ * up the first candidate of all rows at once, and then returns the candidates row by row. The
+ * iteration can stop after any candidate and resume there. Without equality keys the candidates
+ * come from a {@link RangeIndex}, or are all build rows.
  */
 final class ProbeBatch {
   private static final int BEFORE_FIRST_CANDIDATE = -2;
@@ -22,7 +22,8 @@ final class ProbeBatch {
   final boolean[] matched;
 
   /**
-   * Only for LEFT_MARK: flags of the rows for which only an unknown comparison prevented a match.
+   * Flags the rows that have no match so far, but for which a comparison was unknown (NULL). Null
+   * unless the join is a LEFT_MARK join.
    */
   final boolean @Nullable [] unknown;
 
@@ -34,7 +35,10 @@ final class ProbeBatch {
   private final @Nullable RangeIndex ranges;
   private final RangeIndex.@Nullable Candidates rangeCandidates;
 
-  /** Whether the first candidate of a row is sufficient. */
+  /**
+   * Whether the first candidate of a probe row decides its result, so that further candidates are
+   * skipped.
+   */
   private final boolean firstCandidateSuffices;
 
   private int row;
@@ -91,7 +95,7 @@ final class ProbeBatch {
         : nextOfAllCandidates(positions, buildRows, limit);
   }
 
-  /** Writes candidates if no two build rows have the same key. */
+  /** Like {@link #nextCandidates}, for a table in which no two build rows have the same key. */
   private int nextUniqueCandidates(int[] positions, int[] buildRows, int limit) {
     int count = 0;
     int at = row;

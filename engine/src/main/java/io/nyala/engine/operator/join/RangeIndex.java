@@ -13,11 +13,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds build rows for comparisons such as {@code <} and {@code >=}. The build rows are sorted by
- * one column. The candidates of a probe row are a range of them, found by binary search. A second
- * column can exclude rows within this range. To skip them quickly, the index keeps the largest
- * value of each group of 16, 256, … consecutive rows. It compares sort prefixes of 64 bits, so some
- * candidates may not match. Immutable.
+ * Finds the build rows for a join condition that consists of comparisons such as {@code <} and
+ * {@code >=}. The build rows are sorted by one column. The candidates of a probe row are a
+ * contiguous range of the sorted rows, found by binary search. A second column can exclude rows
+ * within this range. To skip such rows quickly, the index keeps the maximum of the second column
+ * for each block of 16, 256, … consecutive rows. The index compares 64-bit sort prefixes instead of
+ * full values, so some candidates may not match. Immutable.
  */
 final class RangeIndex {
   private static final int FANOUT_SHIFT = 4;
@@ -59,7 +60,7 @@ final class RangeIndex {
     this.maxima = maxima;
   }
 
-  /** Returns an upper bound for the bytes that {@link #of} takes. */
+  /** Returns an upper bound for the heap bytes that {@link #of} allocates. */
   static long bytes(int rows) {
     return 40L * rows;
   }

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The comparisons with which a {@link RangeIndex} finds build rows for a join without equality
- * keys. The index is sorted by one build column, whose limits select a range of rows. The limits of
- * a second column exclude rows within the range. For example, {@code a.x between b.low and b.high}
+ * keys. A limit is a lower or upper bound that a probe column sets on a build column. The index is
+ * sorted by one build column, and the limits on that column select a range of rows. The limits of a
+ * second column exclude rows within the range. For example, {@code a.x between b.low and b.high}
  * finds the few rows of {@code b} whose interval contains a value, and {@code b.x between a.low and
  * a.high} finds the rows of {@code b} within an interval.
  *
@@ -41,7 +42,8 @@ record RangeKeys(List<Limit> limits, List<Limit> secondLimits, boolean coversWho
    */
   static @Nullable RangeKeys of(Join join) {
     Expression condition = join.residual().orElse(null);
-    // LEFT_MARK joins must compare all build rows to find unknown results
+    // A LEFT_MARK join cannot use the index, because it must compare all build rows to find unknown
+    // (NULL) results.
     if (condition == null || !join.leftKeys().isEmpty() || join.kind() == JoinKind.LEFT_MARK) {
       return null;
     }
@@ -71,7 +73,8 @@ record RangeKeys(List<Limit> limits, List<Limit> secondLimits, boolean coversWho
   }
 
   /**
-   * Returns the column with both a lower and an upper limit, or the first column if there is none.
+   * Chooses the build column to sort by: a column that has both a lower and an upper limit, or else
+   * the column of the first limit.
    */
   private static int chooseSortColumn(List<Limit> limits) {
     for (Limit one : limits) {

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Handles data skew by copying the build rows of frequent keys between the tasks of a join. Exports
- * the rows of this task's keys to other tasks, and imports the rows of other tasks' keys.
- * Thread-safe.
+ * Handles data skew by copying the build rows of frequent keys between the tasks of a join. Hash
+ * partitioning assigns each key to one task. This class exports the build rows of keys assigned to
+ * this task, and imports those of keys assigned to other tasks. Thread-safe.
  */
 public final class ReplicatedBuildRows {
   /** Largest number of build rows of one key that are copied to other tasks. */
@@ -49,8 +49,8 @@ public final class ReplicatedBuildRows {
   }
 
   /**
-   * Returns whether the join kind permits copying build rows to other tasks. Joins that emit build
-   * rows according to their match status, and mark joins, do not permit it.
+   * Returns whether the join kind permits copying build rows to other tasks. Mark joins do not
+   * permit it, and neither do joins that must track which build rows have matched.
    */
   public static boolean isPossible(JoinKind kind) {
     return switch (kind) {
@@ -118,7 +118,7 @@ public final class ReplicatedBuildRows {
         }
       }
     }
-    long bytes = 2 * rows.gatheredBytes(found, count); // includes the encoded copy
+    long bytes = 2 * rows.gatheredBytes(found, count); // the rows and their encoded copy
     if (bytes > MAX_BYTES || !memory.tryReserve(bytes)) {
       return Optional.empty();
     }

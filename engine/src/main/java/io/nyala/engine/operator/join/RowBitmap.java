@@ -13,7 +13,7 @@ final class RowBitmap {
     return new LongPages().growthBytes((int) ((Math.min(rows, MAX_ROWS) + 63) >>> 6));
   }
 
-  /** Sets the bits of the rows from {@code row} on whose flag is true. */
+  /** Sets bit {@code row + i} for each {@code flags[i]} that is true. */
   void add(long row, boolean[] flags) {
     words.ensureCapacity((int) ((row + flags.length + 63) >>> 6));
     for (int i = 0; i < flags.length; i++) {
@@ -24,7 +24,7 @@ final class RowBitmap {
     }
   }
 
-  /** Reads the bits of the rows from {@code row} on. */
+  /** Copies bit {@code row + i} into each {@code flags[i]}. */
   void get(long row, boolean[] flags) {
     for (int i = 0; i < flags.length; i++) {
       flags[i] = (words.get((int) ((row + i) >>> 6)) >>> (row + i) & 1) != 0;

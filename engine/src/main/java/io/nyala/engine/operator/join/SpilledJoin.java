@@ -25,7 +25,7 @@ final class SpilledJoin implements AutoCloseable {
   /** One bit per partition, which is set if the partition is on disk. */
   private volatile int spilledPartitionBits;
 
-  // guarded by this
+  // The fields below are guarded by this object's monitor.
   private final ArrayDeque<JoinPartition> pendingPartitions = new ArrayDeque<>();
   private @Nullable PartitionFiles probeFiles;
   private int partitionsInProgress;
@@ -106,8 +106,8 @@ final class SpilledJoin implements AutoCloseable {
   }
 
   /**
-   * Lets the drivers join partitions. Call it when all probe rows have been joined or written to
-   * disk.
+   * Makes the spilled partitions available to the drivers through {@link #next}. Call it when all
+   * probe rows have been joined or written to disk.
    */
   void startJoiningPartitions(OperatorContext context) {
     PartitionFiles probes = probeFiles(context);

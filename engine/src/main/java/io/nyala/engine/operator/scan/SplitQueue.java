@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When no split is left, the drivers request splits from tasks on other executors, until these
  * tasks have no unstarted splits either. Each driver requests one split at a time, because
- * additional splits would only wait in this queue. A task gives a split away only after a delay:
- * its own executor is near the data and may have the data in its cache.
+ * additional splits would only wait in this queue. A task gives a split away only after a delay,
+ * because its own executor is closer to the data and may have cached it.
  *
  * <p>Thread-safe.
  */
 public final class SplitQueue {
-  /** How long another executor waits before it receives a split. */
+  /**
+   * Delay between the first request of another executor and the first split that this task gives
+   * away.
+   */
   private static final long LENDING_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** A task of the same scan on another executor, from which splits can be taken over. */
@@ -46,7 +49,7 @@ public final class SplitQueue {
   private record Borrower(
       String host, String rack, CompletableFuture<Optional<AssignedSplit>> answer) {}
 
-  // guarded by this
+  // The fields below are guarded by this object's monitor.
   private final ArrayDeque<AssignedSplit> pendingSplits;
   private final ArrayDeque<Lender> lenders;
   private final List<Borrower> borrowers = new ArrayList<>();
@@ -97,8 +100,8 @@ public final class SplitQueue {
   }
 
   /**
-   * Returns the next split. Returns null if there is none now; {@link #isExhausted} returns whether
-   * the scan has ended.
+   * Returns the next split. Returns null if there is none now; use {@link #isExhausted} to check
+   * whether more splits can follow.
    *
    * @throws NyalaException if a split may have been lost on its way from another executor
    */
@@ -125,8 +128,9 @@ public final class SplitQueue {
   }
 
   /**
-   * Returns a split that the driver can open while it still reads another one. Returns null if
-   * there are not enough splits for all drivers, because another driver would then have to wait.
+   * Returns a split that the driver can open while it still reads another one. Returns null unless
+   * more splits are queued than there are drivers, so that prefetching never takes a split away
+   * from another driver.
    */
   synchronized @Nullable AssignedSplit nextForPrefetch() {
     return pendingSplits.size() > readerCount ? pendingSplits.poll() : null;
@@ -198,8 +202,8 @@ public final class SplitQueue {
    * Gives a split to a task on another executor that has none left. The split is given away only
    * after a delay, and only if this task has not started it by then.
    *
-   * @return completes with the split nearest to the other executor, or with an empty result when
-   *     this task has started or dropped its last split
+   * @return completes with the split whose data is closest to the other executor, or with an empty
+   *     result when this task has started or dropped its last split
    */
   public CompletableFuture<Optional<AssignedSplit>> lend(String host, String rack) {
     Borrower borrower = new Borrower(host, rack, new CompletableFuture<>());
@@ -242,8 +246,8 @@ public final class SplitQueue {
   }
 
   /**
-   * Takes the split nearest to the other executor. Among equally near splits it takes the last one,
-   * which this task would read last.
+   * Removes and returns the split whose data is closest to the requesting executor. Among equally
+   * close splits it chooses the one that this task would read last.
    */
   private AssignedSplit takeNearest(Borrower borrower) {
     AssignedSplit nearest = null;
@@ -264,7 +268,10 @@ public final class SplitQueue {
     finishedSplits++;
   }
 
-  /** Returns the number of splits of this task, after splits were given away or taken over. */
+  /**
+   * Returns the number of splits of this task, including those taken over from other tasks and
+   * excluding those given away.
+   */
   public synchronized int total() {
     return totalSplits;
   }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableScanOperator implements SourceOperator {
   /**
-   * Memory limit of a query below which splits are not opened in advance, because the other
-   * operators need the memory.
+   * Minimum memory limit of a query for prefetching the next split. With less memory, the other
+   * operators need all of it.
    */
   private static final long MIN_PREFETCH_MEMORY_BYTES = 256L << 20;
 
@@ -145,8 +145,9 @@ public final class TableScanOperator implements SourceOperator {
   }
 
   /**
-   * Reads the next batch. If a prefetched split fails with MEMORY_LIMIT before its first batch, it
-   * is opened again, because the previous split may have held the memory at that time.
+   * Reads the next batch. If a prefetched split fails with MEMORY_LIMIT before its first batch, the
+   * split is opened again. The failure may have occurred while the reader of the previous split
+   * still held its memory.
    */
   private @Nullable VectorBatch poll(OpenSplit reading) {
     try {

@@ -4,12 +4,12 @@ import io.nyala.spi.session.CancellationToken;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stable sort of numbers. Each number has a row number that moves with it. Large inputs are
- * sorted by radix sort, starting with the least significant byte; bytes that are equal in all
- * numbers are skipped. Small inputs are sorted by merge sort.
+ * A stable sort of long keys ("numbers"). A parallel array of row numbers is reordered together
+ * with the keys. Large inputs are sorted by radix sort, starting with the least significant byte;
+ * bytes that are equal in all numbers are skipped. Small inputs are sorted by merge sort.
  */
 public final class NumberSort {
-  /** Count of numbers below which merging is faster. */
+  /** Minimum input size for radix sort. Merge sort is faster for smaller inputs. */
   private static final int MIN_RADIX_SORT_COUNT = 1024;
 
   private static final int INITIAL_RUN_LENGTH = 16;
@@ -52,7 +52,7 @@ public final class NumberSort {
     sort(0, rows.length);
   }
 
-  /** Sorts a part of the rows by their numbers. */
+  /** Sorts the range {@code from} (inclusive) to {@code end} (exclusive) by the numbers. */
   void sort(int from, int end) {
     if (end - from < MIN_RADIX_SORT_COUNT) {
       sort(from, end, null);
@@ -120,8 +120,9 @@ public final class NumberSort {
   }
 
   /**
-   * Sorts a part of the rows by their numbers. Rows with equal numbers are ordered by a comparison.
-   * Numbers and rows move together, so that memory is read sequentially.
+   * Sorts the range {@code from} (inclusive) to {@code end} (exclusive) with merge sort. Rows with
+   * equal numbers are ordered by {@code tieBreaker}, if it is not null. Numbers and rows move
+   * together, so that memory is read sequentially.
    */
   void sort(int from, int end, @Nullable RowComparison tieBreaker) {
     for (int first = from; first < end; first += INITIAL_RUN_LENGTH) {

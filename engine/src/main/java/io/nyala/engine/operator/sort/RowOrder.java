@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The order of rows by their sort keys. {@link RowSort} sorts many rows. To compare single rows
- * quickly, the first sort key is also expressed as a number, the {@code prefix}. The prefix decides
- * most comparisons without reading the values.
+ * Compares and sorts rows by a list of sort keys. {@link RowSort} sorts many rows. To compare
+ * single rows quickly, the first sort key is also encoded as an order-preserving long, the {@code
+ * prefix}. The prefix decides most comparisons without reading the values.
  */
 public final class RowOrder {
   private final int[] columns;

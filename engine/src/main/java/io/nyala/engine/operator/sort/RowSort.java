@@ -7,21 +7,24 @@ import io.nyala.spi.session.CancellationToken;
 import java.util.Arrays;
 
 /**
- * Sorts rows by normalized keys. Each row gets a number of 63 bits that contains as many sort keys
- * as fit. A key takes as many bits as the range of its actual values needs. Descending keys are
- * inverted, and NULL becomes the first or the last value. Rows with equal numbers are sorted again
- * in the same way by the remaining keys.
+ * Sorts rows by normalized keys. The normalized key of a row is a 63-bit number into which as many
+ * sort columns as possible are packed. A key takes as many bits as the range of its actual values
+ * needs. Descending keys are inverted, and NULL becomes the first or the last value. Rows with
+ * equal numbers are sorted again in the same way by the remaining keys.
  */
 final class RowSort {
   private static final int KEY_BITS = 63;
 
-  /** Number of rows below which rows are compared pair by pair. */
+  /**
+   * Minimum number of rows for which normalized keys are computed. Fewer rows are sorted by direct
+   * comparison.
+   */
   private static final int MIN_ROWS_FOR_NORMALIZED_KEYS = 12;
 
   /**
-   * Maximum number of times that rows with equal numbers are sorted again before they are compared
-   * pair by pair. Without this limit, long strings with a common prefix would cause a very deep
-   * recursion.
+   * Maximum recursion depth for re-sorting rows with equal normalized keys. At this depth the rows
+   * are sorted by direct comparison. Without this limit, long strings with a common prefix would
+   * cause a very deep recursion.
    */
   private static final int MAX_DEPTH = 50;
 
@@ -110,7 +113,10 @@ final class RowSort {
     return isKeyComplete ? key : key - 1;
   }
 
-  /** Appends the bits of one key to the numbers. */
+  /**
+   * Shifts the normalized key of each row left by {@code usedBits}, and appends the bits of one
+   * sort column.
+   */
   private void appendKeyBits(
       ColumnStore column,
       ValueRange span,

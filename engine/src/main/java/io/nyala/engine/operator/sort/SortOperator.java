@@ -126,8 +126,8 @@ public final class SortOperator extends SpillingOperator {
    */
   private void mergeRuns() {
     long largest = runs.stream().mapToLong(SpillFile::largestBatchBytes).max().orElse(1);
-    // Each run needs five blocks: two that are read ahead, two in the merger, and one for a copy.
-    // The merge uses at most a quarter of the memory limit.
+    // Each run needs memory for five batches: two that are read ahead from disk, two in the merger,
+    // and one for a copy. The merge uses at most a quarter of the memory limit.
     long maxRunsInMemory = context.memory().effectiveLimit() / 4 / Math.max(1, 5 * largest);
     int fanIn = (int) Math.max(2, Math.min(MAX_FAN_IN, maxRunsInMemory));
     List<SpillFile> merged = runs.subList(0, Math.min(fanIn, runs.size()));
@@ -146,8 +146,8 @@ public final class SortOperator extends SpillingOperator {
   }
 
   /**
-   * A merge of several runs into one longer run. The new run replaces the oldest runs, so that
-   * equal rows keep their order.
+   * A merge of several runs into one longer run. The oldest runs are merged, and the new run takes
+   * their position in the list, so that the sort stays stable.
    */
   private record IntermediateMerge(StreamMerger source, SpillFile target, int inputRunCount) {}
 

@@ -6,7 +6,9 @@ import io.nyala.spi.vector.VectorBatch;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of batches whose rows are sorted from the first to the last. Never blocks. */
+/**
+ * A stream of batches whose rows are sorted, both within a batch and across batches. Never blocks.
+ */
 interface SortedStream {
   @Nullable VectorBatch poll();
 
@@ -42,7 +44,7 @@ interface SortedStream {
     };
   }
 
-  /** Returns the stream of a spilled run. The owner of the file closes it. */
+  /** Returns the stream of a spilled run. Closing the stream does not close the spill file. */
   static SortedStream of(SpillReader reader) {
     return new SortedStream() {
       @Override

@@ -57,7 +57,10 @@ final class StreamMerger {
 
   private int outputPosition;
 
-  /** Per node, from index 1 on, the stream that lost there. Index 0 holds the overall winner. */
+  /**
+   * The tree of losers. Each element from index 1 on holds the index of the stream that lost the
+   * comparison at that node. Element 0 holds the overall winner.
+   */
   private final int[] losers;
 
   /**
@@ -100,7 +103,7 @@ final class StreamMerger {
     return batch;
   }
 
-  /** Determines the next rows. Returns false if none are available yet. */
+  /** Merges the next rows into {@link #outputOrder}. Returns false if no rows are available yet. */
   private boolean chooseNextRows() {
     if (!ensureWinnerHasRows()) {
       return false;
@@ -206,7 +209,10 @@ final class StreamMerger {
     }
   }
 
-  /** Compares the next row of a stream with the losers on the way from its leaf to the root. */
+  /**
+   * Updates the tree of losers after a stream has advanced. Compares the stream's next row with
+   * each loser on the path from its leaf to the root.
+   */
   private void replayTournament(int stream) {
     int winner = stream;
     for (int node = (stream + losers.length) >>> 1; node > 0; node >>>= 1) {

@@ -15,10 +15,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An aggregate over window frames. If a long partition is not completely in memory, the missing
- * rows are represented by partial results. One partial result covers all rows that have been
- * dropped. The upcoming rows are on disk in blocks, with one partial result per block. That result
- * covers the rows from the start of the block to the end of the frames that extend into the block.
+ * Computes an aggregate function over window frames. If a long partition is not completely in
+ * memory, the missing rows are represented by partial results. One partial result covers all
+ * earlier rows, which have been dropped from memory. The upcoming (later) rows are on disk in
+ * blocks, with one partial result per block. The partial result of a block covers the rows from the
+ * start of that block up to the frame end, for frames that extend into the block.
  */
 final class AggregateWindowFunction extends FrameFunction {
   private final CancellationToken cancellation;

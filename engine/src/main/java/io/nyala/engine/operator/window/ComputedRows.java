@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of a slice and the results of all window functions for them, from which output batches are
- * made.
+ * The results of all window functions for a range of sorted rows. Returns them as batches that
+ * contain the input columns followed by one column per function.
  */
 final class ComputedRows {
   private final OperatorContext context;

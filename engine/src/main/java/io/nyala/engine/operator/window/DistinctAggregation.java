@@ -114,15 +114,16 @@ final class DistinctAggregation {
   /**
    * Computes aggregates for frames whose ends only move forward.
    *
-   * <p>The rows that contribute to the current frame are in a ring buffer as wide as the widest
-   * frame. The ring is the lowest level of a binary tree of partial results, whose root is the
-   * result. Each row enters and leaves the ring at most once.
+   * <p>A ring buffer holds the distinct rows of the current frame. It has at least as many slots as
+   * the widest frame has rows. The slots are the leaves of a binary tree of partial results
+   * (states), and the root of the tree is the result for the frame. Each row enters and leaves the
+   * ring at most once.
    *
    * <p>A change is a row entering or leaving the ring. All changes are determined first. Then the
-   * tree is computed level by level, for all changes at once. State t of a level is the state of
-   * the changed node directly after change t, merged from the newest states of the two nodes below
-   * it. Only two levels are in memory at a time. The time is proportional to the number of changes
-   * times the number of levels.
+   * tree is computed level by level, for all changes at once. Each change affects one node per
+   * level. For each level and each change t, the new state of that node is stored as state t. It is
+   * computed by merging the latest states of the node's two children. Only two levels are in memory
+   * at a time. The time is proportional to the number of changes times the number of levels.
    */
   private final class SlidingFrames {
     private final FrameBounds frame;
@@ -131,8 +132,8 @@ final class DistinctAggregation {
     private final int ringSize;
 
     /**
-     * The changes, numbered from 1. Change t puts row {@code changedRow[t]}, or NONE, into slot
-     * {@code changedSlot[t]} of the ring.
+     * The log of rows that enter or leave the ring, numbered from 1. Change t puts row {@code
+     * changedRow[t]} into slot {@code changedSlot[t]}. The row NONE empties the slot.
      */
     private final int[] changedRow;
 
@@ -218,8 +219,8 @@ final class DistinctAggregation {
     }
 
     /**
-     * Creates the states of the lowest level, which consist of one row or none. State 0 is the
-     * state of every node before the first change.
+     * Creates the states of the tree's leaves: one state per change, which aggregates one row or no
+     * row. State 0 is the state of every node before the first change.
      */
     private Accumulator computeLeafStates() {
       Accumulator states = partialResults.newAccumulator();
@@ -279,8 +280,8 @@ final class DistinctAggregation {
   /**
    * The results of sliding frames, taken from the states of the tree's root.
    *
-   * @param stateByPosition for each position, the number of the state that is its result; never
-   *     decreases
+   * @param stateByPosition for each position, the index of the state that holds its result; the
+   *     indexes never decrease
    */
   @SuppressWarnings("ArrayRecordComponent") // a view over arrays; never compared for equality
   private record SlidingFrameResult(Accumulator states, int[] stateByPosition)

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Computes aggregates over window frames with a tree of partial results (Leis et al., "Efficient
  * Processing of Window Functions in Analytical SQL Queries", 2015). A node of level l holds the
  * partial result of {@code FANOUT^l} consecutive positions. So the result for a frame of n rows is
- * merged from O(log n) partial results. One tree covers all partitions, but frames never cross the
- * border of a partition. All steps process many positions at a time.
+ * merged from O(log n) partial results. One tree covers all partitions, which is correct because a
+ * frame never crosses a partition boundary. All steps process many positions at a time.
  */
 final class FrameAggregation {
   private static final int FANOUT = 16;
@@ -135,8 +135,8 @@ final class FrameAggregation {
   }
 
   /**
-   * Partial results of rows that are part of the frames but not in memory. Each component is null
-   * if there are no such rows.
+   * Partial results of rows that belong to window frames but are not in memory. Each component is
+   * null if there are no such rows.
    *
    * @param before partial result of the rows before the first one in memory; it belongs to all
    *     frames
@@ -221,7 +221,10 @@ final class FrameAggregation {
     return (position + FANOUT - 1) / FANOUT * FANOUT;
   }
 
-  /** Computes the partial results of the tree's nodes, from level 1 on. */
+  /**
+   * Builds the tree of partial results. The rows themselves are level 0, so the returned list
+   * starts with level 1.
+   */
   private List<DecodedColumn[]> buildLevels() {
     List<DecodedColumn[]> levels = new ArrayList<>();
     int below = rows.size();
@@ -254,7 +257,10 @@ final class FrameAggregation {
     return levels;
   }
 
-  /** Collects, per level, which nodes or rows have to be merged into which results. */
+  /**
+   * A buffer of merges that are executed together. Each entry pairs a tree node (a row, on level 0)
+   * with the result into which it must be merged.
+   */
   private final class PendingMerges {
     private final List<IntList> results = new ArrayList<>();
     private final List<IntList> nodes = new ArrayList<>();

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // a view over arrays; never compared for equality
 record FrameBounds(int[] start, int[] end) {
-  /** Returns the bytes that the bounds take, including the memory to compute them. */
+  /**
+   * Returns the heap bytes of the bounds for this many rows, including temporary memory for
+   * computing them.
+   */
   static long bytes(int rows) {
     return (2L * Integer.BYTES + 2L * Long.BYTES) * rows;
   }
@@ -104,9 +107,9 @@ record FrameBounds(int[] start, int[] end) {
   }
 
   /**
-   * The values of the single order key, as numbers that never decrease within a partition, with
-   * binary searches in them. NULLs are at one end of the partition. Only other NULLs are within a
-   * distance of a NULL.
+   * Finds the bounds of RANGE frames with an offset, by binary search over the values of the single
+   * ORDER BY key. The values are sorted within each partition, with NULLs at one end. For a row
+   * with a NULL key, an offset reaches only the other NULL rows.
    */
   private static final class OrderKeyIndex {
     private final SortedRows rows;
@@ -114,10 +117,16 @@ record FrameBounds(int[] start, int[] end) {
     private final boolean ascending;
     private final PhysicalKind kind;
 
-    /** Whole numbers, seconds of timestamps, or upper halves of wide decimals. */
+    /**
+     * The key of each position: an integer, the seconds of a timestamp, or the upper 64 bits of a
+     * 128-bit decimal.
+     */
     private final long[] longs;
 
-    /** Nanoseconds of timestamps, or lower halves of wide decimals. */
+    /**
+     * The second part of each key: the nanoseconds of a timestamp, or the lower 64 bits of a
+     * 128-bit decimal.
+     */
     private final long[] lowerParts;
 
     private final double[] doubles;
@@ -177,8 +186,8 @@ record FrameBounds(int[] start, int[] end) {
     }
 
     /**
-     * Returns the first position whose key is not before the bound or, if {@code after} is true,
-     * the first one after it.
+     * Returns the first position whose key sorts at or after the frame bound of row {@code i}. If
+     * {@code after} is true, the key must sort strictly after the bound.
      */
     private int search(int i, Bound bound, boolean after) {
       int low = rows.partitionStart()[i];

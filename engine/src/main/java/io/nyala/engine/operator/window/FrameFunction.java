@@ -9,11 +9,12 @@ import io.nyala.spi.plan.WindowFrame.BoundKind;
  * whole, the function needs the following rows in memory:
  *
  * <ul>
- *   <li>the rows from the start of the frame to the current row, unless all frames start with the
- *       partition
- *   <li>the rows up to the end of the frame, unless the frame ends with the partition or with the
- *       current row's peers (rows with equal order keys), and the function has previewed the
- *       upcoming rows
+ *   <li>the rows from the start of the frame to the current row, unless the frame starts at
+ *       UNBOUNDED PRECEDING
+ *   <li>the rows up to the end of the frame. These rows are not needed if the function has
+ *       summarized them in advance (see {@link WindowFunction#preview}). That is possible if the
+ *       frame ends at UNBOUNDED FOLLOWING or at the current row's last peer; peers are rows with
+ *       equal ORDER BY keys.
  * </ul>
  */
 abstract class FrameFunction extends WindowFunction {
@@ -46,7 +47,8 @@ abstract class FrameFunction extends WindowFunction {
       return 0;
     }
     FrameBounds bounds = slice.bounds(call.frame());
-    // a frame bound after the last row in memory may change when more rows arrive
+    // A frame bound at the end of the rows in memory is not final, because it may move when more
+    // rows arrive.
     int[] bound = hasPreviewed ? bounds.start() : bounds.end();
     while (computableCount > 0 && bound[computableCount - 1] == slice.rows().size()) {
       computableCount--;
@@ -61,8 +63,8 @@ abstract class FrameFunction extends WindowFunction {
   }
 
   /**
-   * Returns the first position whose frame continues after the rows in memory, or the number of
-   * rows if there is none.
+   * Returns the first position whose frame extends beyond the rows in memory, or the number of rows
+   * if there is no such position.
    */
   final int firstContinuedFrame(PartitionSlice slice) {
     int size = slice.rows().size();

@@ -20,14 +20,16 @@ final class FrameValueFunction extends FrameFunction {
   private final boolean isLastValue;
 
   /**
-   * The first or last qualifying value among the rows that have been dropped from memory, or null
-   * if there is none.
+   * The first (for first_value) or last (for last_value) value among the partition's earlier rows,
+   * which have been dropped from memory. Values that IGNORE NULLS skips do not count. Null if there
+   * is no such value.
    */
   private @Nullable Vector droppedRowsValue;
 
   /**
-   * Values of the upcoming rows. For each block, {@link #valueIndexByBlock} holds 1 plus the index
-   * of the value for the frames that reach the block, or 0 if there is none.
+   * Result candidates from the partition's later rows, which are on disk in blocks. For frames that
+   * extend into block b, {@code valueIndexByBlock.get(b) - 1} is the index of the candidate in this
+   * store; -1 means that there is none.
    */
   private final ColumnStore upcomingValues;
 
@@ -79,8 +81,8 @@ final class FrameValueFunction extends FrameFunction {
   }
 
   /**
-   * Returns for each position the next position, itself included, whose value qualifies (is not
-   * skipped by IGNORE NULLS), or the number of rows if there is none.
+   * For each position, finds the nearest position at or after it whose value IGNORE NULLS does not
+   * skip. The entry is the number of rows if there is no such position.
    */
   private int[] findNextQualifyingPositions(SortedRows rows) {
     int[] found = new int[rows.size()];
@@ -93,8 +95,8 @@ final class FrameValueFunction extends FrameFunction {
   }
 
   /**
-   * Returns for each position the last position up to it, itself included, whose value qualifies
-   * (is not skipped by IGNORE NULLS), or NONE.
+   * For each position, finds the nearest position at or before it whose value IGNORE NULLS does not
+   * skip. The entry is NONE if there is no such position.
    */
   private int[] findPreviousQualifyingPositions(SortedRows rows) {
     int[] found = new int[rows.size()];
@@ -107,8 +109,8 @@ final class FrameValueFunction extends FrameFunction {
   }
 
   /**
-   * Returns the first qualifying row of the range for first_value and the last qualifying row for
-   * last_value, or NONE if no row qualifies.
+   * Returns the first row of the range for first_value, and the last row for last_value. Skips
+   * NULLs if the call has IGNORE NULLS. Returns NONE if no row remains.
    */
   private int chooseRow(ColumnStore store, int from, int end) {
     for (int i = 0; i < end - from; i++) {

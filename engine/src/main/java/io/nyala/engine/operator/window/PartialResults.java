@@ -93,8 +93,8 @@ final class PartialResults {
   }
 
   /**
-   * Returns the first partial results of an accumulator as columns that another accumulator can
-   * merge.
+   * Returns the partial results of groups 0 to {@code count - 1}, as columns that another
+   * accumulator can merge.
    */
   static DecodedColumn[] states(Accumulator accumulator, int count) {
     Vector[] state = accumulator.state(0, count);

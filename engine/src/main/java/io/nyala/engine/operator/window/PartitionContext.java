@@ -8,8 +8,8 @@ package io.nyala.engine.operator.window;
  * @param firstPeerIndex index of the first peer of the first row in memory
  * @param peerGroupsBefore number of peer groups before the group of the first row in memory
  * @param size number of rows in the partition; {@link #UNKNOWN} if they have not all been counted
- * @param peersEndIndex index after the last peer of the last row in memory; {@link #UNKNOWN} if all
- *     its known peers are in memory
+ * @param peersEndIndex index after the last peer of the last row in memory; {@link #UNKNOWN} if no
+ *     further peers are known to exist outside of memory
  */
 record PartitionContext(
     long rowsBefore, long firstPeerIndex, long peerGroupsBefore, long size, long peersEndIndex) {
@@ -19,8 +19,8 @@ record PartitionContext(
   static final PartitionContext NONE = new PartitionContext(0, 0, 0, UNKNOWN, UNKNOWN);
 
   /**
-   * Returns a copy with the partition size and the end of the peer group, which depend on later
-   * rows.
+   * Returns a copy with new values for {@code size} and {@code peersEndIndex}, the two components
+   * that depend on rows after those in memory.
    */
   PartitionContext withLaterRows(long newSize, long newPeersEnd) {
     return new PartitionContext(rowsBefore, firstPeerIndex, peerGroupsBefore, newSize, newPeersEnd);

@@ -7,12 +7,13 @@ import java.util.Map;
 
 /**
  * Consecutive rows in memory for which window functions are computed: either whole partitions or a
- * part of a long one. Charges the memory that is held for them to the operator's account.
+ * part of a long one. The slice charges the memory of the computation to the operator's memory
+ * account.
  */
 final class PartitionSlice {
   /**
-   * The value of {@link #nextBlock} if the later rows have not been previewed, or if there are
-   * none.
+   * The value of {@link #nextBlock} if the partition has no further rows, or if the window
+   * functions have not seen them yet (see {@link WindowFunction#preview}).
    */
   static final int NO_BLOCK = -1;
 
@@ -28,9 +29,11 @@ final class PartitionSlice {
    * Creates a slice.
    *
    * @param endsPartition whether the partition ends with these rows
-   * @param nextBlock the {@linkplain WindowFunction#preview block} with which the partition
-   *     continues, if the functions have previewed the later rows; otherwise {@link #NO_BLOCK}
-   * @param nextBlockStartsWithPeers whether this block begins with peers of the last row
+   * @param nextBlock number of the spilled block of rows that follows this slice, if the functions
+   *     have {@linkplain WindowFunction#preview previewed} the spilled rows; otherwise {@link
+   *     #NO_BLOCK}
+   * @param nextBlockStartsWithPeers whether that block begins with rows that have the same ORDER BY
+   *     keys as the last row of this slice
    * @param reservedBytes bytes that are charged to the account already
    */
   PartitionSlice(

@@ -48,7 +48,10 @@ final class RankingFunctions {
         });
   }
 
-  /** Computes the share of the partition's rows that come before the row or are its peers. */
+  /**
+   * Computes cume_dist: the fraction of the partition's rows that precede the row or have the same
+   * ORDER BY keys.
+   */
   static WindowResult cumulativeDistribution(SortedRows rows) {
     return doubleResult(
         position -> (double) rows.peersEndIndex(position) / rows.partitionSize(position));

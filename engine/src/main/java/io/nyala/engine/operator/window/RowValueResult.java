@@ -7,18 +7,18 @@ import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Results of a window function that are values of a column in other rows. The source rows are in
- * memory, with at most two exceptions: one row that has already been dropped from memory, and one
- * row that has not been read yet.
+ * The result of lag, lead, first_value or last_value: each result is copied from a column of
+ * another row, the source row. The source rows are in memory, with at most two exceptions: one row
+ * that has already been dropped from memory, and one row that has not been read yet.
  */
 final class RowValueResult implements WindowResult {
-  /** There is no such row; the result is NULL. */
+  /** Marks a position without a source row. Its result is NULL. */
   static final int NONE = -1;
 
-  /** The value comes from a row that has been dropped. */
+  /** Marks a position whose source row has been dropped from memory. */
   static final int DROPPED_ROW = -2;
 
-  /** The value comes from a row that has not been read yet. */
+  /** Marks a position whose source row has not been read yet. */
   static final int UPCOMING_ROW = -3;
 
   private final SortedRows rows;

@@ -62,7 +62,7 @@ final class SortedRowQueue {
     context.memory().set(next.bytes());
   }
 
-  /** Returns the rows and continues with an empty store. */
+  /** Removes and returns all rows, and releases their memory reservation. */
   RowStore takeAll() {
     RowStore taken = store;
     store = new RowStore(types);

@@ -11,8 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Rows sorted by partition and order keys. A <em>position</em> is an index in this order, from 0.
- * Arrays have one element per position; ends are exclusive.
+ * The input rows of window functions, sorted by their PARTITION BY and ORDER BY keys. A
+ * <em>position</em> is an index in this order, from 0. Each array has one element per position.
+ * {@code order} contains the row number in the store. The other arrays contain the start
+ * (inclusive) and end (exclusive) of the row's partition and of its peers, the rows with equal
+ * ORDER BY keys.
  */
 @SuppressWarnings("ArrayRecordComponent") // a view over arrays; never compared for equality
 record SortedRows(
@@ -25,7 +28,7 @@ record SortedRows(
     int[] peerEnd,
     PartitionContext partitionContext) {
 
-  /** Returns the bytes of the order and the boundaries for this many rows. */
+  /** Returns the heap bytes of this record's arrays for the given number of rows. */
   static long bytes(int rows) {
     return 5L * Integer.BYTES * rows;
   }

@@ -26,16 +26,17 @@ import org.jspecify.annotations.Nullable;
  * is returned as soon as later rows cannot change it. Rows are dropped when no later result needs
  * them.
  *
- * <p>Some results depend on all later rows, for example ntile or a total, so that rows must be
- * collected. If memory becomes short, the rows are written to disk. During the write, each function
- * reads the rows once and keeps a summary (the preview). The functions therefore do not need all
- * rows in memory when the rows are read back and the results are computed.
+ * <p>Some results, such as ntile or a sum over the whole partition, depend on all later rows. In
+ * that case the rows accumulate in memory. If memory becomes short, the rows are written to disk.
+ * During the write, each function reads the rows once and keeps a summary (the preview). The
+ * functions therefore do not need all rows in memory when the rows are read back and the results
+ * are computed.
  *
  * <p>Not thread-safe.
  */
 final class StreamedPartition {
   private enum Step {
-    /** Receives rows from the sort and computes results as far as possible. */
+    /** Receives rows from the sort and computes the results that later rows cannot change. */
     GATHERING,
     /** Receives rows from the sort and writes them to disk. */
     WRITING,
@@ -76,12 +77,12 @@ final class StreamedPartition {
   private long firstWrittenRowIndex;
   private long rowsWritten;
 
-  /** Per block, the number of rows written before it. */
+  /** For each spilled block of rows, the number of rows written before that block. */
   private final LongPages blockStarts = new LongPages();
 
   /**
-   * Blocks that consist only of peers of the row before them. Two rows are peers if their order
-   * keys are equal.
+   * Marks each spilled block whose rows all have the same ORDER BY keys as the last row before the
+   * block.
    */
   private final BitSet peerOnlyBlocks = new BitSet();
 
@@ -126,8 +127,8 @@ final class StreamedPartition {
   }
 
   /**
-   * Returns whether rows should be written to disk because memory is short and enough rows are
-   * held.
+   * Returns whether the buffered rows should be spilled: memory is short, and spilling would free a
+   * useful amount.
    */
   private boolean mustWrite() {
     return canWrite()
@@ -174,8 +175,8 @@ final class StreamedPartition {
   }
 
   /**
-   * Returns the bytes for computing results of this many rows. They are charged together with the
-   * rows, so that the computation finds enough memory.
+   * Returns the working memory, in bytes, for computing the results of this many rows. It is
+   * reserved together with the rows, so that it is available when the computation starts.
    */
   private long workingBytes(int size) {
     return SortedRows.bytes(size) + (long) BYTES_PER_ROW_AND_FUNCTION * functions.size() * size;
@@ -268,7 +269,10 @@ final class StreamedPartition {
             == 0;
   }
 
-  /** Returns the position after the last peer of a row, but at most {@code limit}. */
+  /**
+   * Returns the position after the last row that has the same ORDER BY keys as {@code row}, but at
+   * most {@code limit}.
+   */
   private int peersEnd(RowStore store, int row, int limit) {
     int low = row + 1;
     int high = limit;
@@ -312,8 +316,8 @@ final class StreamedPartition {
     PartitionSlice slice = createSlice();
     int known = slice.rows().size();
     if (!slice.isEndOfPartition()) {
-      // Keep the last row in memory, because the context of the dropped rows is derived from the
-      // row that follows them.
+      // Keep the last row in memory. The PartitionContext, which summarizes the dropped rows, is
+      // computed from the first row that remains.
       known--;
       for (WindowFunction function : functions) {
         known = Math.min(known, function.countComputablePositions(slice));

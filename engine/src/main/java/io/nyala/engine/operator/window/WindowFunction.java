@@ -7,10 +7,11 @@ import java.util.BitSet;
 import java.util.function.LongConsumer;
 
 /**
- * A window function. It computes results for whole partitions at once, or for a long partition in
- * several slices. For a long partition, the function is notified before rows {@linkplain #dropRows
- * are dropped} from memory, and keeps a summary of them for later results. The function may also
- * {@linkplain #preview preview} all later rows before the computation begins. Not thread-safe.
+ * A window function. It computes results for whole partitions at once, or for a long partition one
+ * slice (range of rows) at a time. For a long partition, the function is notified before rows
+ * {@linkplain #dropRows are dropped} from memory, and keeps a summary of them for later results.
+ * The function may also {@linkplain #preview preview} all later rows before the computation begins.
+ * Not thread-safe.
  */
 abstract class WindowFunction {
   static WindowFunction of(WindowCall call, CancellationToken cancellation) {
@@ -26,10 +27,7 @@ abstract class WindowFunction {
     };
   }
 
-  /**
-   * Returns the number of positions, counted from 0, whose results do not depend on rows that have
-   * not been read yet.
-   */
+  /** Returns how many leading rows of the slice have results that do not depend on unread rows. */
   abstract int countComputablePositions(PartitionSlice slice);
 
   /**
@@ -39,8 +37,8 @@ abstract class WindowFunction {
   abstract WindowResult compute(PartitionSlice slice, int from, int end);
 
   /**
-   * Returns the first position whose row must stay in memory for the results from position {@code
-   * next} on.
+   * Returns the position of the first row that must stay in memory in order to compute the results
+   * at position {@code next} and later.
    */
   int firstNeededPosition(PartitionSlice slice, int next) {
     return next;
@@ -60,15 +58,15 @@ abstract class WindowFunction {
   }
 
   /**
-   * Passes one block of the partition's remaining rows to the function, before any results are
-   * computed for these rows.
+   * Lets the function summarize one block of the partition's remaining rows while they are being
+   * spilled. This happens before any results are computed for these rows.
    *
    * @param reserve receives the number of bytes that the function takes temporarily
    */
   void preview(RowStore rows, int from, int end, int block, LongConsumer reserve) {}
 
   /**
-   * Tells the function that it has seen all blocks.
+   * Called after all blocks have been passed to {@link #preview}.
    *
    * @param peerOnlyBlocks the blocks whose rows all have the same order keys as the row before the
    *     block

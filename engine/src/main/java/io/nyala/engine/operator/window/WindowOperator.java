@@ -35,7 +35,10 @@ public final class WindowOperator implements Operator {
   /** Size of the buffered rows, in bytes, at which results are computed. */
   private final long chunkBytes;
 
-  /** Rows of the next partitions. The last partition may be incomplete. */
+  /**
+   * Sorted rows whose results have not been computed yet. Their last window partition may be
+   * incomplete.
+   */
   private final SortedRowQueue rows;
 
   /**
@@ -141,7 +144,10 @@ public final class WindowOperator implements Operator {
     }
   }
 
-  /** Takes the next sorted rows or records their end. Returns false if neither is available yet. */
+  /**
+   * Takes the next batch from the sort, or handles the end of the sort's output. Returns false if
+   * there was nothing to process.
+   */
   private boolean takeSortedRows(@Nullable StreamedPartition current) {
     VectorBatch batch = sort.getOutput();
     if (batch != null) {

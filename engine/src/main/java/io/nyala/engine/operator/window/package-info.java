@@ -1,7 +1,6 @@
 /**
- * Window functions. {@link io.nyala.engine.operator.window.WindowOperator}, which you should read
- * first, sorts its input. Each function then computes its values for many rows at a time, from
- * positions in that order.
+ * Window functions. {@link io.nyala.engine.operator.window.WindowOperator} sorts its input; read it
+ * first. Each function then computes the results for a range of the sorted rows at a time.
  */
 @NullMarked
 package io.nyala.engine.operator.window;

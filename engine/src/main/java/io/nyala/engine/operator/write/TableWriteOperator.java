@@ -17,9 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Writes rows to a sink. When all rows are durable, it emits the encoded {@link SinkReport}. */
+/**
+ * Writes its input rows to table files through a {@link BatchSink}. When all files are durable, the
+ * operator emits an encoded {@link SinkReport}, which lists the files for the commit.
+ */
 public final class TableWriteOperator implements Operator {
-  /** Name of the fault injection point that each written batch triggers. */
+  /**
+   * Name of a fault injection point for tests. The operator reaches it once for each written batch.
+   */
   public static final String WRITE_FAULT = "task.write";
 
   private static final int BATCH_BYTES = 128 << 10;
@@ -84,7 +89,7 @@ public final class TableWriteOperator implements Operator {
     return batch;
   }
 
-  /** Returns the next batch, with as many rows as fit but at least one. */
+  /** Packs the next rows of the encoded report into a batch of about {@link #BATCH_BYTES} bytes. */
   private static VectorBatch nextReportBatch(Iterator<byte[]> rows) {
     List<byte[]> batchRows = new ArrayList<>();
     int total = 0;

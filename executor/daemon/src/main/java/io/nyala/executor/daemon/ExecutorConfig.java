@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * The configuration that an executor process reads from its site file. Immutable.
  *
  * @param zooKeeper how to reach ZooKeeper, and which principals belong to the cluster
- * @param audit opens the executor's own audit log
+ * @param audit a supplier that opens the executor's own audit log
  */
 public record ExecutorConfig(
     InternalEndpoint endpoint,
@@ -55,7 +55,10 @@ public record ExecutorConfig(
     }
   }
 
-  /** The host and rack that the scheduler compares with HDFS block locations. */
+  /**
+   * The host name and rack that the executor reports as its location. The scheduler compares them
+   * with HDFS block locations to assign nearby data.
+   */
   public record DeclaredLocation(String host, String rack) {
     private static DeclaredLocation from(SiteConfiguration site, String defaultHost) {
       String host = site.get(ExecutorKeys.HOST);

@@ -194,7 +194,7 @@ public final class ExecutorProcess implements AutoCloseable {
 
   /**
    * Loads the Hadoop configuration. From hive-site.xml it copies only the impersonation setting,
-   * because the ORC library would otherwise apply Hive's remaining settings.
+   * because the other Hive settings would change the behavior of the ORC library.
    */
   private static Configuration loadHadoopConfiguration(Path confDirectory) {
     Configuration hadoop = new Configuration();

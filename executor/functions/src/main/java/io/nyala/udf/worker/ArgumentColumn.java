@@ -36,13 +36,16 @@ import org.apache.hadoop.io.Text;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of one argument, in the form in which Hive passes them to its functions. There is a
- * single writable object, which is filled again for each row.
+ * Converts the values of one argument column to the Hadoop Writable objects that Hive functions
+ * expect. One object is reused for all rows.
  */
 abstract class ArgumentColumn {
   private @Nullable FlatVector vector;
 
-  /** Returns the object for a row, which is the same object for all rows. Returns null for NULL. */
+  /**
+   * Returns the value of a row. The returned object is reused, so it is valid only until the next
+   * call. Returns null for NULL.
+   */
   final @Nullable Object get(int row) {
     FlatVector values = java.util.Objects.requireNonNull(vector);
     return values.isNull(row) ? null : fill(values, row);

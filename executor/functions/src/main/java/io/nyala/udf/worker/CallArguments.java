@@ -56,8 +56,8 @@ final class CallArguments {
   /**
    * Creates Hive's object inspectors for the arguments.
    *
-   * @param arguments literals, and references to columns that are sent with each batch in this
-   *     order
+   * @param arguments literals and column references. Each batch contains the referenced columns in
+   *     the order of this list.
    * @param zone time zone of the session
    */
   CallArguments(List<Expression> arguments, ZoneId zone) throws UDFArgumentException {
@@ -66,7 +66,7 @@ final class CallArguments {
     for (int i = 0; i < inspectors.length; i++) {
       DataType type = arguments.get(i).type();
       if (arguments.get(i) instanceof Literal && type.isNested()) {
-        inspectors[i] = HiveTypes.inspector(type, zone); // NULL is the only nested literal
+        inspectors[i] = HiveTypes.inspector(type, zone); // a nested literal is always NULL
       } else if (arguments.get(i) instanceof Literal literal) {
         values[i] = toWritable(literal, zone);
         inspectors[i] =

@@ -17,7 +17,7 @@ import org.apache.hadoop.hive.ql.exec.UDFArgumentException;
 import org.apache.hadoop.hive.ql.metadata.HiveException;
 import org.jspecify.annotations.Nullable;
 
-/** Processes the messages of one call in order, on its own thread. */
+/** Processes the server's messages for one function call, in order and on its own thread. */
 final class CallProcessor implements Runnable {
   private static final int MAX_MESSAGE_CHARACTERS = 2_000;
 

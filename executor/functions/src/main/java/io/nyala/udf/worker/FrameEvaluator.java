@@ -46,7 +46,11 @@ final class FrameEvaluator implements Evaluator {
         new Signature(UserFunctionKind.FRAME_AGGREGATE, false, List.of(type), List.of());
   }
 
-  /** Returns the arguments of the aggregate function: constants, and fields of the structs. */
+  /**
+   * Returns the arguments that the aggregate function receives for each row of a frame. A constant
+   * argument is kept, and every other argument becomes a reference to a field of the frame's row
+   * struct.
+   */
   static List<Expression> elementArguments(List<Expression> expressions) {
     List<DataType> fields = expressions.get(0).type().children().get(0).children();
     List<Expression> arguments = new ArrayList<>();

@@ -83,8 +83,9 @@ final class FunctionClass {
   }
 
   /**
-   * Creates an evaluator for the value of an empty group. This value does not depend on DISTINCT,
-   * but some classes accept only calls with DISTINCT, or only calls without it.
+   * Creates the Hive evaluator that computes an aggregate's result for an empty group. The result
+   * does not depend on DISTINCT, but some classes accept only one of the two forms. This method
+   * therefore tries without DISTINCT first, and then with it.
    */
   private static GenericUDAFEvaluator evaluatorForEmptyGroup(
       Object instance, CallArguments arguments) throws HiveException {
@@ -98,7 +99,8 @@ final class FunctionClass {
   /**
    * Instantiates the named class and creates the evaluator for its interface.
    *
-   * @param kind which value of an aggregate function to compute; ignored for other functions
+   * @param kind for an aggregate function, how it is evaluated: plain, with DISTINCT, over a window
+   *     frame, or for an empty group; ignored for other functions
    * @param zone time zone of the session
    */
   static Evaluator open(

@@ -20,11 +20,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restricts what user-defined functions may do in the virtual machine. They may compute, and read
- * the files of the Java runtime and of the library. They may not access other files, open sockets,
- * start processes or end the virtual machine. Java's security manager enforces this in Java
- * versions that still have one (before Java 24). This is a second line of defense; the first one is
- * the separate operating system user.
+ * Restricts what user-defined functions may do in the virtual machine. They may compute, and they
+ * may read the files of the Java runtime and of the library, which means the jars on the worker's
+ * own class path. They may not access other files, open sockets, start processes or end the virtual
+ * machine. Java's security manager enforces this in Java versions that still have one (before Java
+ * 24). This is a second line of defense; the first one is the separate operating system user.
  */
 @SuppressWarnings("removal") // Java offers no replacement for the security manager
 final class Restrictions {
@@ -82,7 +82,10 @@ final class Restrictions {
         new AccessControlContext(new ProtectionDomain[] {USER_CODE_DOMAIN}));
   }
 
-  /** Grants all permissions to the library, and few to other classes. */
+  /**
+   * A security policy that grants all permissions to the worker's own class path and the JDK, and
+   * only a few harmless ones to other classes.
+   */
   private static final class LibraryPolicy extends Policy {
     private final Set<String> library;
     private final Permissions readable = new Permissions();

@@ -60,8 +60,9 @@ final class ResultCollector {
   private boolean[] nulls = new boolean[64];
 
   /**
-   * Per row: an integer value, the seconds of a time, the high half of a wide decimal, or the start
-   * of a string or collection. {@link #lengths} holds the length, or the nanoseconds of a time.
+   * One number per row, depending on the type: an integer value, the seconds of a timestamp, the
+   * upper 64 bits of a 128-bit decimal, or the start offset of a string or collection. {@link
+   * #lengths} holds the corresponding length, or the nanoseconds of a timestamp.
    */
   private long[] numbers = new long[64];
 

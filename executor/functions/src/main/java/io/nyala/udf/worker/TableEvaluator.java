@@ -19,8 +19,8 @@ import org.apache.hadoop.hive.serde2.objectinspector.StructField;
 import org.apache.hadoop.hive.serde2.objectinspector.StructObjectInspector;
 
 /**
- * Evaluates a function that returns any number of rows for each input row. They are returned as an
- * array of structs.
+ * Evaluates a function that returns any number of rows for each input row. The output rows for one
+ * input row are returned as an array of structs.
  */
 final class TableEvaluator implements Evaluator {
   private final GenericUDTF function;

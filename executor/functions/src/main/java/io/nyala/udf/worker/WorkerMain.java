@@ -68,7 +68,8 @@ public final class WorkerMain {
   private void serve(int jarCount) throws IOException {
     requireLibrary();
     ClassLoader classes = loadJars(jarCount);
-    // initializes Hive's logging, which reads files, before the restrictions apply
+    // This call initializes Hive's logging. That reads files, so it must happen before the
+    // restrictions are installed.
     TypeInfoUtils.getTypeInfoFromTypeString("int");
     boolean restricted = Restrictions.install();
     WireWriter ready = new WireWriter();
@@ -98,8 +99,8 @@ public final class WorkerMain {
   }
 
   /**
-   * Checks that the worker can read its library. The worker runs as a different user from the
-   * server, so it may lack the permission.
+   * Checks that the worker can read every entry of its class path. The worker runs as a different
+   * user from the server, so it may lack the permission.
    */
   private static void requireLibrary() throws IOException {
     for (String entry : System.getProperty("java.class.path").split(":", -1)) {
@@ -128,7 +129,8 @@ public final class WorkerMain {
     }
     URLClassLoader loader =
         new URLClassLoader("functions", urls, WorkerMain.class.getClassLoader());
-    // searching for a resource that no jar contains opens all jars
+    // Look up a resource that does not exist. This forces the class loader to open all jars before
+    // they are deleted.
     loader.findResource("io/nyala/no-such-resource");
     for (Path file : files) {
       Files.delete(file);

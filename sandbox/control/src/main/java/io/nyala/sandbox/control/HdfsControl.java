@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Queries, stops and starts single HDFS roles of a running sandbox, such as {@code namenode1},
- * {@code zkfc2} or {@code datanode4}. Works both when all roles share one JVM and when each
- * NameNode has its own process.
+ * Queries, stops and starts individual services ("roles") of a running sandbox's HDFS, such as
+ * {@code namenode1}, {@code zkfc2} or {@code datanode4}. Works both when all roles share one JVM
+ * and when each NameNode has its own process.
  */
 public final class HdfsControl {
   private static final int CONNECT_TIMEOUT_MILLIS = 2000;
@@ -64,7 +64,7 @@ public final class HdfsControl {
 
   /**
    * Waits until a NameNode is active and returns its role. If {@code excludedRole} is present,
-   * waits until a different NameNode is active.
+   * waits until a NameNode other than that one is active.
    */
   public String awaitActive(Optional<String> excludedRole, Duration timeout)
       throws IOException, InterruptedException {

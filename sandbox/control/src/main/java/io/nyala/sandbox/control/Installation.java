@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Supplies the class path of each kind of process: {@code lib/<name>} of an unpacked distribution,
- * or lists of files that a build wrote.
+ * Supplies the class path for each kind of sandbox process. The class path is either the directory
+ * {@code lib/<name>} of an unpacked distribution, or an explicit list of files from a Maven build.
  */
 public final class Installation {
   /** System property with the directory of the distribution. */
@@ -56,9 +56,9 @@ public final class Installation {
 
   /**
    * Returns the class path of a kind of process. The metastore also gets the jars of the UDF
-   * worker, because {@code hive-exec} contains the file formats of transactional tables and Hive's
-   * compaction initiator and cleaner. These jars come last, because {@code hive-exec} also contains
-   * old copies of many libraries.
+   * worker, because they include {@code hive-exec}. The metastore needs that jar for the file
+   * formats of transactional tables and for Hive's compaction initiator and cleaner. These jars
+   * come last, because {@code hive-exec} also contains old copies of many libraries.
    */
   String classPath(String name) {
     return name.equals("metastore")

@@ -132,8 +132,8 @@ public final class ManagedProcess {
   }
 
   /**
-   * Waits until the process is ready. Throws with the end of the process's output if it exits early
-   * or is not ready in time.
+   * Waits until the process is ready. If the process exits early or is not ready in time, throws an
+   * exception that contains the last lines of its output.
    */
   void awaitReady(Duration timeout) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -200,8 +200,8 @@ public final class ManagedProcess {
   }
 
   /**
-   * Kills the process immediately, as a crash would. The pid file is kept, so that the sandbox
-   * knows that the process is expected to run.
+   * Kills the process immediately, as a crash would. The pid file is kept, to record that the
+   * process is supposed to be running.
    */
   public void kill() throws InterruptedException {
     Optional<ProcessHandle> running = handle();

@@ -23,8 +23,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * A sandbox with its directory and its processes. Different launchers may call {@link #start} and
- * {@link #stop} one after the other; a lock file prevents simultaneous calls. Not thread-safe.
+ * A sandbox with its directory and its processes. Separate {@code nyala} commands may call {@link
+ * #start} and {@link #stop} for the same directory; a lock file prevents simultaneous calls. Not
+ * thread-safe.
  */
 public final class Sandbox {
   /**
@@ -49,7 +50,7 @@ public final class Sandbox {
     return layout;
   }
 
-  /** Returns the ports in use. They are chosen by the first start. */
+  /** Returns the ports of the sandbox. They are chosen when the sandbox is first started. */
   public SandboxPorts ports() throws IOException {
     return SandboxPorts.read(layout.portsFile());
   }
@@ -120,9 +121,9 @@ public final class Sandbox {
   }
 
   /**
-   * Starts the processes in three steps: first the storage, then the processes that log in by
-   * Kerberos as soon as the KDC answers, then the processes that read data as soon as HDFS and the
-   * metastore are ready.
+   * Starts the processes in three steps. First, the storage processes start, which include the KDC.
+   * Second, the processes that need a Kerberos login start as soon as the KDC answers. Third, the
+   * processes that read data start as soon as HDFS and the metastore are ready.
    */
   private void startProcesses(Processes processes, Progress progress)
       throws IOException, InterruptedException {
@@ -296,8 +297,8 @@ public final class Sandbox {
   }
 
   /**
-   * Returns the scale of the sample data that was loaded; empty if no data was loaded. The loader
-   * writes the marker file.
+   * Returns the scale of the sample data that was loaded; empty if no data was loaded. The scale is
+   * read from the file {@code loaded}, which is written when loading has succeeded.
    */
   public Optional<String> loadedScale() throws IOException {
     return Files.exists(layout.root().resolve("loaded"))

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Determines which processes a start launches, and how.
+ * Determines which processes are launched when a sandbox starts, and their settings.
  *
  * @param services names of the requested services, from {@link #ALL}; {@code hdfs} is always
  *     included

@@ -15,8 +15,8 @@ import java.util.Set;
 
 /**
  * The ports of a sandbox. The first start chooses free ports and stores them in a file. Later
- * starts replace only ports that another program uses. All ports are below the range that systems
- * use for outgoing connections.
+ * starts replace only ports that another program uses. All ports are below the ephemeral port
+ * range, so outgoing connections cannot occupy them.
  */
 public final class SandboxPorts {
   private static final int LOWEST_PORT = 20_000;

@@ -18,8 +18,8 @@ import java.util.Optional;
  *     KRB5_CONFIG}
  * @param clientConfiguration directory with {@code core-site.xml}, {@code hdfs-site.xml}, {@code
  *     hive-site.xml}
- * @param processes all processes of a complete sandbox that were ever started
- * @param roles state by HDFS role, such as {@code active} for {@code namenode1}
+ * @param processes every process that has been started at least once in this sandbox
+ * @param roles the state of each HDFS service, for example {@code active} for {@code namenode1}
  * @param endpoints addresses by name
  * @param jdbcUrl for Nyala's driver
  * @param hiveJdbcUrl for Hive's drivers

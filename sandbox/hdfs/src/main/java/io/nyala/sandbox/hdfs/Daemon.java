@@ -6,7 +6,7 @@ package io.nyala.sandbox.hdfs;
  * once.
  */
 interface Daemon {
-  /** Stops the role's threads and closes its ports. */
+  /** Stops the service's threads and closes its ports. */
   void stop() throws Exception;
 
   /** Returns the state for the status page: {@code active}, {@code standby} or {@code running}. */

@@ -8,7 +8,8 @@ import java.util.TreeSet;
 
 /**
  * One daemon of the sandbox: its kind, and its ordinal from 1 if there are several of that kind.
- * The natural order is the order of start: a role depends only on roles before it.
+ * Roles sort in the order in which they are started, so a role depends only on roles that sort
+ * before it.
  */
 record DaemonRole(Kind kind, int ordinal) implements Comparable<DaemonRole> {
   enum Kind {

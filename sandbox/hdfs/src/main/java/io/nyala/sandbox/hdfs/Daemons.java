@@ -66,7 +66,10 @@ final class Daemons {
     }
   }
 
-  /** Waits for the roles on which a kind depends, because they may run in another process. */
+  /**
+   * Waits until the services that this kind of role depends on have opened their ports. These
+   * services may run in another process.
+   */
   private void awaitDependencies(DaemonRole.Kind kind) throws Exception {
     if (kind != DaemonRole.Kind.KDC) {
       PortWaiter.awaitOpen("The KDC", sandbox.port("kdc"), DEPENDENCY_TIMEOUT);

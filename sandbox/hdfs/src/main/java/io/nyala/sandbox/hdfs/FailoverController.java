@@ -21,7 +21,10 @@ final class FailoverController implements Daemon {
     this.thread = thread;
   }
 
-  /** Joins the election. The first start also creates the node of the election in ZooKeeper. */
+  /**
+   * Starts the controller, which joins the election of the active NameNode. The first start also
+   * creates the election's node in ZooKeeper.
+   */
   static FailoverController start(Configuration conf, int ordinal) throws Exception {
     int status =
         DFSZKFailoverController.create(conf).run(new String[] {"-formatZK", "-nonInteractive"});

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Main class of the process {@code hdfs}. Runs the roles listed in {@code --roles} in this JVM
- * until the process is stopped. The process that runs the KDC also creates the directories of HDFS
- * and ZooKeeper, and is ready only when both accept writes.
+ * Main class of the process {@code hdfs}. Runs the services listed in {@code --roles}, such as
+ * {@code kdc} or {@code namenode1}, in this JVM until the process is stopped. The process that runs
+ * the KDC also creates the directories of HDFS and ZooKeeper, and is ready only when both accept
+ * writes.
  */
 public final class HdfsMain {
   private static final Logger LOG = LoggerFactory.getLogger(HdfsMain.class);

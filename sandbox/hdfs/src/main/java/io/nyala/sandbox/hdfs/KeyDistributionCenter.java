@@ -16,9 +16,10 @@ import org.apache.kerby.kerberos.kerb.server.KdcConfigKey;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
 /**
- * The Kerberos KDC of the sandbox. Kerby keeps its principals in memory. The secrets from which
- * their keys are derived are stored in a file that only its owner can read, so that keys and
- * keytabs stay valid after a restart. Supports AES encryption types only.
+ * The Kerberos KDC of the sandbox. It is implemented by Apache Kerby, which keeps principals only
+ * in memory. The passwords of the principals are therefore stored in a file, so that keys and
+ * keytabs stay valid after a restart. Only the file's owner can read it. Supports AES encryption
+ * types only.
  */
 final class KeyDistributionCenter implements Daemon {
   private static final String ENCRYPTION_TYPES = "aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96";

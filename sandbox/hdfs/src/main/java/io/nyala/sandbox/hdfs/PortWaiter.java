@@ -7,8 +7,8 @@ import java.net.Socket;
 import java.time.Duration;
 
 /**
- * Waits until another role of the sandbox opens its port, which shows that it is ready. The role
- * may run in another process.
+ * Waits until another service of the sandbox opens its port, which shows that the service is ready.
+ * The service may run in another process.
  */
 final class PortWaiter {
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;

@@ -15,9 +15,9 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /**
- * Creates the ZooKeeper nodes {@code /nyala}, to which only Nyala's service principals have access,
- * and {@code /hiveserver2}, which everybody may read and only these principals may change. Also
- * restricts changes of the root node, which everybody may change by default.
+ * Creates two ZooKeeper nodes with their ACLs. Only Nyala's service principals have access to
+ * {@code /nyala}. Everybody can read {@code /hiveserver2}, but only these principals can change it.
+ * Also restricts changes of the root node, which everybody may change by default.
  */
 final class ZooKeeperLayout {
   private static final int SESSION_TIMEOUT_MILLIS = 5000;

@@ -18,10 +18,11 @@ import org.slf4j.LoggerFactory;
  * Runs the tasks of Hive's metastore that transactional tables need.
  *
  * <ul>
- *   <li>The housekeepers abort transactions and release locks whose clients send no more
- *       heartbeats, and remove the records of ended transactions and compactions.
+ *   <li>The housekeepers abort the transactions and release the locks of clients that have stopped
+ *       sending heartbeats. They also remove the records of ended transactions and compactions.
  *   <li>The initiator queues compactions. Hive's compaction workers are not started.
- *   <li>The cleaner deletes the directories of aborted writes and those that a compaction replaced.
+ *   <li>The cleaner deletes the directories of aborted writes, and directories that a compaction
+ *       has made obsolete.
  * </ul>
  *
  * <p>By default the metastore starts these tasks immediately, when the processors are busy and HDFS

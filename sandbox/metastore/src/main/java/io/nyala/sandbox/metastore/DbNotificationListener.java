@@ -36,9 +36,9 @@ import org.apache.hadoop.hive.metastore.messaging.MessageFactory;
 import org.apache.hadoop.hive.metastore.tools.SQLGenerator;
 
 /**
- * Writes the metastore's notification log, from which catalogs learn about changes made by other
- * clients. The metastore calls this listener inside the transaction that makes the change, so that
- * a change and its event are committed together. The messages have Hive's format.
+ * Writes the metastore's notification log, which clients read to detect metadata changes made by
+ * other clients. The metastore calls this listener inside the transaction that makes the change, so
+ * that a change and its event are committed together. The messages have Hive's format.
  */
 public final class DbNotificationListener extends TransactionalMetaStoreEventListener {
   private final MessageEncoder encoder;
@@ -191,8 +191,9 @@ public final class DbNotificationListener extends TransactionalMetaStoreEventLis
   }
 
   /**
-   * Writes the events over the given connection, because the metastore is in the middle of a change
-   * on this connection and its store cannot be used.
+   * Writes the events with plain SQL over the given JDBC connection. The usual path through the
+   * metastore's RawStore cannot be used, because the metastore is in the middle of a change on this
+   * connection.
    */
   @Override
   public void onUpdatePartitionColumnStatInBatch(

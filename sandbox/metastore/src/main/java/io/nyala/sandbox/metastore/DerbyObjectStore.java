@@ -5,10 +5,10 @@ import org.apache.hadoop.hive.metastore.ObjectStore;
 import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
- * Lets the metastore check an expected table parameter on Derby, which commits to Iceberg tables
- * need. Hive 4.0.1 compares the value with {@code =}, but its Derby schema stores values as CLOBs,
- * which Derby cannot compare. This store casts the value. Changing the column to VARCHAR instead
- * would limit every parameter to 32,672 characters.
+ * Makes the metastore's conditional update (compare-and-set) of a table parameter work on Derby.
+ * Commits to Iceberg tables need that update. Hive 4.0.1 compares the value with {@code =}, but its
+ * Derby schema stores values as CLOBs, which Derby cannot compare. This store casts the value.
+ * Changing the column to VARCHAR instead would limit every parameter to 32,672 characters.
  */
 public final class DerbyObjectStore extends ObjectStore {
   private static final String CONDITIONAL_UPDATE =

@@ -51,8 +51,8 @@ public final class MetastoreMain {
     Configuration conf = MetastoreConf.newMetastoreConf();
     configure(conf);
     UserGroupInformation.setConfiguration(conf);
-    // The methods of the notification log check Hadoop's proxy user rules. Without this call,
-    // only the rules in core-site.xml would apply.
+    // The metastore's notification log calls are authorized with Hadoop's proxy user rules. Without
+    // this refresh, only the rules in core-site.xml would apply.
     ProxyUsers.refreshSuperUserGroupsConfiguration(conf);
     prepareDatabase(MetastoreConf.getVar(conf, ConfVars.CONNECT_URL_KEY));
     int port = MetastoreConf.getIntVar(conf, ConfVars.SERVER_PORT);
@@ -91,8 +91,8 @@ public final class MetastoreMain {
         conf,
         ConfVars.DELEGATION_TOKEN_STORE_CLS,
         "org.apache.hadoop.hive.metastore.security.MemoryTokenStore");
-    // Fetch the stored sketches with column statistics. Without them, merging statistics could only
-    // guess the number of distinct values.
+    // Return the stored HyperLogLog and KLL sketches together with column statistics. Without the
+    // sketches, a client that merges statistics could only guess the number of distinct values.
     MetastoreConf.setBoolVar(conf, ConfVars.STATS_FETCH_BITVECTOR, true);
     MetastoreConf.setBoolVar(conf, ConfVars.STATS_FETCH_KLL, true);
     MetastoreConf.setLongVar(conf, ConfVars.SERVER_MIN_THREADS, 4);

@@ -9,8 +9,8 @@ import java.util.List;
 import org.apache.hadoop.hive.metastore.api.NotificationEvent;
 
 /**
- * Writes rows of the notification log in Derby's SQL, with event numbers from the same sequence as
- * the metastore's own store.
+ * Inserts rows into the metastore's notification log with plain SQL for Derby. Event ids come from
+ * the same sequence that the metastore itself uses.
  */
 final class NotificationRows {
   private static final String ROW_ID_SEQUENCE =

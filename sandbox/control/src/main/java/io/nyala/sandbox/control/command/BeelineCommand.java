@@ -91,8 +91,8 @@ final class BeelineCommand implements Callable<Integer> {
 
   /**
    * Rewrites the SQL of {@code -e} options to avoid two faults of Beeline. Beeline ignores the
-   * whole SQL if it begins with a comment, so leading comments are removed. Its Commons CLI 1.2
-   * strips a trailing double quote, so a space is appended.
+   * whole SQL if it begins with a comment, so leading comments are removed. Beeline's option parser
+   * (Commons CLI 1.2) strips a trailing double quote, so a space is appended.
    */
   static List<String> adaptInlineScripts(List<String> arguments) {
     List<String> changed = new ArrayList<>(arguments);

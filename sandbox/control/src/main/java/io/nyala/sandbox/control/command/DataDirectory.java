@@ -28,7 +28,7 @@ final class DataDirectory {
     if (environment != null && !environment.isBlank()) {
       return Path.of(environment);
     }
-    // Prefer $HOME, because Java takes user.home from /etc/passwd and ignores $HOME.
+    // Prefer $HOME, because Java's user.home comes from /etc/passwd and ignores $HOME.
     String home = System.getenv("HOME");
     return Path.of(
         home != null && !home.isBlank() ? home : System.getProperty("user.home"),

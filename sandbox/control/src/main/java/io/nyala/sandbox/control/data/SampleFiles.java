@@ -41,7 +41,7 @@ final class SampleFiles {
 
   /**
    * Number of replicas of generated files. One is enough, because the files can be generated again.
-   * It also makes some reads remote for every executor.
+   * A single replica also ensures that every executor has to read some blocks remotely.
    */
   private static final short GENERATED_REPLICATION = 1;
 
@@ -125,8 +125,8 @@ final class SampleFiles {
   }
 
   /**
-   * Generates the table orders again, in files with one replica each that are stored on DataNodes
-   * of the same rack.
+   * Generates a second copy of the TPC-H table orders, with all its files on one rack. Each file
+   * has a single replica.
    */
   void placeOnOneRack() throws IOException, InterruptedException {
     asEtl(

@@ -18,7 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
  * Changes policies through the REST interface of the policy admin, as one of the sandbox's users.
  */
 public final class SandboxPolicies {
-  /** The service whose policies Nyala enforces by default. */
+  /** The name of the Ranger service whose policies Nyala enforces by default. */
   public static final String SERVICE = "nyala_hive";
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -59,7 +59,10 @@ public final class SandboxPolicies {
     delete(SERVICE, name);
   }
 
-  /** Deletes a policy of another service, such as the service for tag-based policies. */
+  /**
+   * Deletes a policy of the given Ranger service, such as the service for tag-based policies. Does
+   * nothing if the policy does not exist.
+   */
   public void delete(String service, String name) throws IOException, InterruptedException {
     String query = "policy?servicename=" + service + "&policyname=";
     HttpResponse<String> response =

@@ -17,9 +17,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The step of the guided tour that shows a failover. It stops the active NameNode while queries
- * over many files and INSERTs run. The statements are repeated until another NameNode is active,
- * and all of them must return the right numbers.
+ * The step of the guided tour that shows a failover. It stops the active NameNode while two
+ * statements run: a query that reads many files, and an INSERT. The statements are repeated until
+ * another NameNode is active, and all of them must return the right numbers.
  */
 final class FailoverStep {
   /** The account that reads and writes in this step. */

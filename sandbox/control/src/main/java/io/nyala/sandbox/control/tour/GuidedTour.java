@@ -9,8 +9,8 @@ import java.io.PrintStream;
 import java.sql.SQLException;
 
 /**
- * Shows a sandbox with sample data from the view of each of its users: which data they see, which
- * data a query can skip, and that queries survive the failure of a NameNode. Uses only JDBC.
+ * The guided tour of a sandbox with sample data. It shows which data each user can see, which data
+ * a query can skip, and that queries survive the failure of a NameNode. Uses only JDBC.
  */
 public final class GuidedTour {
   private static final String PRUNED_QUERY =

@@ -15,9 +15,9 @@ final class TextTable {
   private TextTable() {}
 
   /**
-   * Returns the column labels, a rule and at most {@code limit} rows. If there are more rows, a
-   * last line contains their number. The text of a query plan is returned completely and without
-   * alignment.
+   * Returns the column labels, a line of dashes and at most {@code limit} rows. If there are more
+   * rows, a last line contains their number. The text of a query plan is returned completely and
+   * without alignment.
    */
   static List<String> of(ResultSet rows, int limit) throws SQLException {
     ResultSetMetaData columns = rows.getMetaData();

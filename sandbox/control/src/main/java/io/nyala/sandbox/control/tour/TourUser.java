@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A user on the tour, who runs statements over a separate connection and prints the results. Every
- * unexpected result is counted: a statement that should be denied and is allowed, one that should
- * be allowed and is denied, and one that reads other data than expected.
+ * A user on the tour, who runs statements over a separate connection and prints the results. A
+ * result counts as unexpected if a statement is wrongly allowed, is wrongly denied, or reads other
+ * data than expected.
  */
 final class TourUser implements AutoCloseable {
   private static final int ROWS_SHOWN = 12;
@@ -78,8 +78,8 @@ final class TourUser implements AutoCloseable {
   }
 
   /**
-   * Prints the second of two count queries and its result. Counts it as unexpected if the two
-   * results differ.
+   * Runs two count queries, and prints the second query and its result. Records an unexpected
+   * result if the two counts differ.
    */
   void requireSameResult(String explanation, String sql, String otherSql) {
     announce(explanation, otherSql);
