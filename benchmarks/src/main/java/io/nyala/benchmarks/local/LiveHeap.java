@@ -26,7 +26,7 @@ final class LiveHeap implements AutoCloseable {
   private final List<GarbageCollectorMXBean> collectors =
       ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class);
   private final long baselineBytes;
-  private final Thread thread = DaemonThreads.create(this::watch, "live-heap");
+  private final Thread thread = DaemonThreads.create(this::sampleUntilClosed, "live-heap");
   private volatile long peakBytes;
   private volatile int sampleCount;
   private volatile boolean closed;
@@ -42,7 +42,7 @@ final class LiveHeap implements AutoCloseable {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes the fields
-  private void watch() {
+  private void sampleUntilClosed() {
     while (!closed) {
       peakBytes = Math.max(peakBytes, liveBytes() - baselineBytes);
       sampleCount++;

@@ -119,10 +119,10 @@ public final class QueryExecution {
     try {
       step.run();
     } catch (NyalaException e) {
-      end(QueryState.FAILED, e);
+      endQuery(QueryState.FAILED, e);
     } catch (RuntimeException | StackOverflowError e) {
       LOG.error("Query {} failed unexpectedly", queryId, e);
-      end(
+      endQuery(
           QueryState.FAILED,
           new NyalaException(
               ErrorCode.INTERNAL_ERROR,
@@ -270,7 +270,7 @@ public final class QueryExecution {
     } else if (restartable) {
       var unused = failedAttempt.release(); // wakes the polling thread, which decides about a retry
     } else {
-      end(QueryState.FAILED, describedError);
+      endQuery(QueryState.FAILED, describedError);
     }
   }
 
@@ -296,7 +296,7 @@ public final class QueryExecution {
     LOG.warn("Retrying query {} on other executors: {}", queryId, reason.getMessage());
     var unused = failedAttempt.release().whenComplete((nothing, never) -> released.complete(null));
     if (membership.executors().isEmpty()) {
-      end(QueryState.FAILED, reason);
+      endQuery(QueryState.FAILED, reason);
     } else {
       runOrFail(() -> startTasks(failedAttempt.epoch() + 1));
     }
@@ -308,7 +308,7 @@ public final class QueryExecution {
   }
 
   /** Ends the query unless it has ended already, and releases it on all executors. */
-  private void end(QueryState terminal, @Nullable NyalaException reason) {
+  private void endQuery(QueryState terminal, @Nullable NyalaException reason) {
     QueryAttempt last;
     CompletableFuture<Permit> admitted;
     ClusterMembership.Registration registration;
@@ -355,7 +355,7 @@ public final class QueryExecution {
    * if the query has ended.
    */
   public void cancel(NyalaException reason) {
-    end(QueryState.CANCELED, reason);
+    endQuery(QueryState.CANCELED, reason);
   }
 
   public String queryId() {
@@ -393,7 +393,7 @@ public final class QueryExecution {
   /** Returns the counters collected so far. They are final when {@link #done} has completed. */
   public QueryProfile profile() {
     Map<String, List<TaskProfile>> tasks = new TreeMap<>();
-    for (RemoteQuery remote : remotes()) {
+    for (RemoteQuery remote : currentRemoteQueries()) {
       tasks.put(remote.executor().description(), remote.tasks());
     }
     synchronized (lock) {
@@ -401,7 +401,7 @@ public final class QueryExecution {
     }
   }
 
-  private List<RemoteQuery> remotes() {
+  private List<RemoteQuery> currentRemoteQueries() {
     synchronized (lock) {
       return attempt == null ? List.of() : attempt.remoteQueries();
     }
@@ -410,7 +410,7 @@ public final class QueryExecution {
   /** Returns the progress of each fragment, ordered by fragment id. */
   public List<FragmentProgress> progress() {
     Map<Integer, FragmentProgress> sums = new TreeMap<>();
-    for (RemoteQuery remote : remotes()) {
+    for (RemoteQuery remote : currentRemoteQueries()) {
       for (TaskProfile task : remote.tasks()) {
         FragmentProgress one =
             new FragmentProgress(
@@ -443,7 +443,7 @@ public final class QueryExecution {
     @Override
     public @Nullable VectorBatch poll() {
       retryOrFail();
-      QueryAttempt current = runningAttempt();
+      QueryAttempt current = runningAttemptOrThrowFailure();
       if (current == null) {
         return null;
       }
@@ -452,11 +452,11 @@ public final class QueryExecution {
         batch = current.poll();
       } catch (NyalaException e) {
         onAttemptFailed(current, e);
-        runningAttempt(); // throws the query's failure unless the query is being retried
+        runningAttemptOrThrowFailure(); // throws unless the query is being retried
         return null;
       }
       if (batch == null && current.isFinished() && isCurrent(current)) {
-        end(QueryState.FINISHED, null);
+        endQuery(QueryState.FINISHED, null);
       }
       return batch == null || !markRowsHandedOut(current) ? null : batch;
     }
@@ -476,7 +476,7 @@ public final class QueryExecution {
         return;
       }
       if (!rowDiscarder.getAsBoolean()) {
-        end(QueryState.FAILED, lost);
+        endQuery(QueryState.FAILED, lost);
         return;
       }
       CompletableFuture<Void> released;
@@ -511,7 +511,7 @@ public final class QueryExecution {
     }
 
     /** Returns the attempt to poll, or null if there is none. Throws the query's failure. */
-    private @Nullable QueryAttempt runningAttempt() {
+    private @Nullable QueryAttempt runningAttemptOrThrowFailure() {
       synchronized (lock) {
         NyalaException reason = failure;
         if (reason != null) {
@@ -546,7 +546,7 @@ public final class QueryExecution {
 
     @Override
     public void close() {
-      end(
+      endQuery(
           QueryState.CANCELED,
           new NyalaException(
               ErrorCode.CANCELED, "The result was closed before all rows were read."));

@@ -126,7 +126,7 @@ public final class ExchangeClient implements AutoCloseable {
   public void addInitialPages(FetchedPages first) {
     synchronized (lock) {
       if (!closed) {
-        tryStore(producers.get(0), first);
+        storeOrScheduleRetry(producers.get(0), first);
       }
     }
   }
@@ -195,7 +195,7 @@ public final class ExchangeClient implements AutoCloseable {
       }
       if (result == null) {
         failure = failure == null ? toDeliveryError(producer.location, "data", error) : failure;
-      } else if (!tryStore(producer, result)) {
+      } else if (!storeOrScheduleRetry(producer, result)) {
         return;
       }
       if (failure != null || unfinishedProducers == 0 || !pages.isEmpty()) {
@@ -217,7 +217,7 @@ public final class ExchangeClient implements AutoCloseable {
    * Stores received pages. Returns false if there is no memory for them yet, in which case a retry
    * is scheduled.
    */
-  private boolean tryStore(Producer producer, FetchedPages result) {
+  private boolean storeOrScheduleRetry(Producer producer, FetchedPages result) {
     long bytes = bytes(result);
     try {
       memory.reserve(bytes);

@@ -173,7 +173,7 @@ public final class OutputBuffer implements TaskOutput {
         if (!target.abandoned) {
           target.pages.add(held);
           target.bytes += page.bytes();
-          if (isReady(target)) {
+          if (canAnswerFetch(target)) {
             answerWaitingFetch(target, completions);
           }
         }
@@ -192,7 +192,7 @@ public final class OutputBuffer implements TaskOutput {
    * far, or reach {@link #MIN_ANSWER_BYTES}. At a steady rate, the wait for an answer is therefore
    * at most the time that was spent on producing the earlier rows.
    */
-  private boolean isReady(ConsumerQueue partition) {
+  private boolean canAnswerFetch(ConsumerQueue partition) {
     if (partition.pages.isEmpty()) {
       return noMorePages || partition.abandoned;
     }
@@ -263,7 +263,7 @@ public final class OutputBuffer implements TaskOutput {
       acknowledge(partition, token, completions);
       if (closed) {
         result = CompletableFuture.completedFuture(new FetchedPages(List.of(), true));
-      } else if (isReady(partition)) {
+      } else if (canAnswerFetch(partition)) {
         result = CompletableFuture.completedFuture(collectPages(partition, maxBytes));
       } else {
         CompletableFuture<FetchedPages> previousFetch = partition.waitingFetch;
@@ -360,13 +360,13 @@ public final class OutputBuffer implements TaskOutput {
             completions.add(() -> waiter.completeExceptionally(reason));
           }
         }
-        free(completions);
+        freeAllPages(completions);
       }
     }
     completions.forEach(Runnable::run);
   }
 
-  private void free(List<Runnable> completions) {
+  private void freeAllPages(List<Runnable> completions) {
     closed = true;
     partitions.forEach(partition -> partition.pages.clear());
     bufferedBytes = 0;
@@ -384,7 +384,7 @@ public final class OutputBuffer implements TaskOutput {
           partition.pages.clear();
           answerWaitingFetch(partition, completions);
         }
-        free(completions);
+        freeAllPages(completions);
       }
     }
     completions.forEach(Runnable::run);

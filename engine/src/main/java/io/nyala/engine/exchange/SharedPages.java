@@ -296,7 +296,7 @@ public final class SharedPages implements TaskOutput {
   private void finishReader(ReaderState reader) {
     reader.done = true;
     if (readers.stream().allMatch(other -> other.done)) {
-      free();
+      freeAllPages();
     } else {
       dropAcknowledgedPages();
     }
@@ -341,13 +341,13 @@ public final class SharedPages implements TaskOutput {
             completions.add(() -> waiter.completeExceptionally(reason));
           }
         }
-        free();
+        freeAllPages();
       }
     }
     completions.forEach(Runnable::run);
   }
 
-  private void free() {
+  private void freeAllPages() {
     closed = true;
     memoryPages.clear();
     memoryBytes = 0;
@@ -364,7 +364,7 @@ public final class SharedPages implements TaskOutput {
     synchronized (lock) {
       if (!closed) {
         wakeReaders(completions);
-        free();
+        freeAllPages();
       }
     }
     completions.forEach(Runnable::run);

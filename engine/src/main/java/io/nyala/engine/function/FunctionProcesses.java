@@ -44,11 +44,11 @@ import java.util.concurrent.TimeUnit;
 public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseable {
   private static final int MAX_JAR_BYTES = 512 << 20;
   private static final int MAX_CACHE_ENTRIES = 10_000;
-  private static final long WATCH_MILLIS = 250;
+  private static final long WATCHDOG_INTERVAL_MILLIS = 250;
 
   private final FunctionProcessConfig config;
   private final JarSource jars;
-  private final ExecutorService starters =
+  private final ExecutorService startupThreads =
       Executors.newCachedThreadPool(DaemonThreads.named("udf-start"));
   private final ScheduledExecutorService watchdog =
       Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("udf-watch"));
@@ -70,8 +70,8 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     var unused =
         watchdog.scheduleWithFixedDelay(
             () -> endExpiredWorkers(System.nanoTime()),
-            WATCH_MILLIS,
-            WATCH_MILLIS,
+            WATCHDOG_INTERVAL_MILLIS,
+            WATCHDOG_INTERVAL_MILLIS,
             TimeUnit.MILLISECONDS);
   }
 
@@ -208,7 +208,7 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
           }
           worker =
               CompletableFuture.supplyAsync(
-                  () -> FunctionProcess.start(config, readJars(resources)), starters);
+                  () -> FunctionProcess.start(config, readJars(resources)), startupThreads);
         }
         lease = new WorkerLease(key, worker);
         leases.put(key, lease);
@@ -357,6 +357,6 @@ public final class FunctionProcesses implements UserFunctionWorkers, AutoCloseab
     waiting.forEach(
         idle ->
             idle.worker.kill(FunctionProcess.functionFailed("The server is shutting down", null)));
-    starters.shutdownNow();
+    startupThreads.shutdownNow();
   }
 }

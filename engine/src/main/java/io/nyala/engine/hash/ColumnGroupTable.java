@@ -46,7 +46,7 @@ final class ColumnGroupTable implements GroupTable {
   }
 
   private void assignRowByRow(DecodedColumn[] keys, int count, int[] result) {
-    reserve(count);
+    ensureSlotCapacity(count);
     probe(keys, count, result, true);
   }
 
@@ -135,7 +135,7 @@ final class ColumnGroupTable implements GroupTable {
     return (int) (hash ^ (hash >>> 32)) & mask;
   }
 
-  private void reserve(int rows) {
+  private void ensureSlotCapacity(int rows) {
     hashes.ensureCapacity(size + rows);
     int needed = LongGroupTable.slotCountFor((long) size + rows);
     if (needed > slots.length) {

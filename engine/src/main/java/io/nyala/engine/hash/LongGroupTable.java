@@ -33,7 +33,7 @@ final class LongGroupTable implements GroupTable {
 
   @Override
   public void assign(DecodedColumn[] keys, int count, int[] groups) {
-    reserve(count);
+    ensureSlotCapacity(count);
     DecodedColumn column = keys[0];
     long[] values = ((LongVector) column.base()).values();
     boolean[] nulls = column.nulls();
@@ -118,7 +118,7 @@ final class LongGroupTable implements GroupTable {
     }
   }
 
-  private void reserve(int rows) {
+  private void ensureSlotCapacity(int rows) {
     groupKeys.ensureCapacity(size + rows);
     int needed = slotCountFor(size + rows);
     if (needed > slots.length) {

@@ -24,9 +24,9 @@ final class PackedGroupTable implements GroupTable {
   /**
    * Upper bound for the bytes per group in a {@link ColumnGroupTable}, not counting the key values.
    */
-  private static final long GROUP_BYTES = 20;
+  private static final long FALLBACK_BYTES_PER_GROUP = 20;
 
-  private static final long KEY_BYTES = 24;
+  private static final long FALLBACK_BYTES_PER_KEY = 24;
 
   private final List<DataType> types;
   private final DictionaryGroups dictionaries = new DictionaryGroups();
@@ -222,7 +222,7 @@ final class PackedGroupTable implements GroupTable {
     // ColumnGroupTable.
     return new ColumnGroupTable(types).growthBytes(keys, count)
         + packedTable.bytes()
-        + packedTable.size() * (GROUP_BYTES + KEY_BYTES * types.size());
+        + packedTable.size() * (FALLBACK_BYTES_PER_GROUP + FALLBACK_BYTES_PER_KEY * types.size());
   }
 
   @Override

@@ -14,7 +14,7 @@ public final class MemoryRevocation {
   private static final long MIN_WAKE_INTERVAL_NANOS = 20_000_000;
 
   private final MemoryPool memory;
-  private final boolean forced;
+  private final boolean forcesSpill;
   private final Runnable wakeAll;
   private final AtomicLong lastWakeNanos =
       new AtomicLong(System.nanoTime() - MIN_WAKE_INTERVAL_NANOS);
@@ -23,12 +23,12 @@ public final class MemoryRevocation {
    * Creates the policy of one query.
    *
    * @param memory the query's account
-   * @param forced for tests: free memory early and often, whatever the limits are
+   * @param forcesSpill for tests: free memory early and often, whatever the limits are
    * @param wakeAll wakes all drivers of the query
    */
-  public MemoryRevocation(MemoryPool memory, boolean forced, Runnable wakeAll) {
+  public MemoryRevocation(MemoryPool memory, boolean forcesSpill, Runnable wakeAll) {
     this.memory = memory;
-    this.forced = forced;
+    this.forcesSpill = forcesSpill;
     this.wakeAll = wakeAll;
   }
 
@@ -40,7 +40,7 @@ public final class MemoryRevocation {
    * @param revocationCount number of times that the operator has freed memory
    */
   boolean isDue(long bytes, long batches, int revocationCount) {
-    if (forced) {
+    if (forcesSpill) {
       return bytes > 0 && batches >= 1L << Math.min(revocationCount, 30);
     }
     return bytes >= Math.max(MIN_REVOCABLE_BYTES, memory.limitBytes() >> 6) && isMemoryShort();

@@ -44,7 +44,7 @@ public final class WorkerPool implements AutoCloseable {
   private final Runnable onFatalError;
 
   /** Per thread, the time at which it started its current work, or 0 while it is idle. */
-  private final AtomicLongArray busySince;
+  private final AtomicLongArray busySinceNanos;
 
   private volatile boolean shortWorkIsWaiting;
   private volatile boolean closed;
@@ -57,18 +57,18 @@ public final class WorkerPool implements AutoCloseable {
    */
   public WorkerPool(String name, int threadCount, Runnable onFatalError) {
     this.onFatalError = onFatalError;
-    this.busySince = new AtomicLongArray(threadCount);
+    this.busySinceNanos = new AtomicLongArray(threadCount);
     this.reliefThreads = Executors.newCachedThreadPool(DaemonThreads.named(name + "-relief"));
     for (int i = 0; i < threadCount; i++) {
       int number = i;
-      threads.add(DaemonThreads.create(() -> work(number), name + "-" + i));
+      threads.add(DaemonThreads.create(() -> runWorker(number), name + "-" + i));
     }
-    threads.add(DaemonThreads.create(this::watch, name + "-watch"));
+    threads.add(DaemonThreads.create(this::runWatchdog, name + "-watch"));
     threads.forEach(Thread::start);
   }
 
   public int threadCount() {
-    return busySince.length();
+    return busySinceNanos.length();
   }
 
   /** Runs a short task ahead of all queued work. Its time is not charged to any query. */
@@ -121,13 +121,13 @@ public final class WorkerPool implements AutoCloseable {
     return shortWorkIsWaiting && FairQueue.level(share.nanos()) > 0;
   }
 
-  private void work(int number) {
+  private void runWorker(int number) {
     while (!closed) {
       try {
         Runnable next = take();
-        busySince.set(number, System.nanoTime());
+        busySinceNanos.set(number, System.nanoTime());
         run(next);
-        busySince.set(number, 0);
+        busySinceNanos.set(number, 0);
       } catch (InterruptedException e) {
         return;
       }
@@ -170,7 +170,7 @@ public final class WorkerPool implements AutoCloseable {
    * The loop of the watchdog thread. If short queries or urgent tasks are waiting while a worker
    * thread is stuck in a long call, it starts a relief thread to run them.
    */
-  private void watch() {
+  private void runWatchdog() {
     while (!closed) {
       lock.lock();
       try {
@@ -211,8 +211,8 @@ public final class WorkerPool implements AutoCloseable {
   private int blockedWorkerCount() {
     long now = System.nanoTime();
     int count = 0;
-    for (int i = 0; i < busySince.length(); i++) {
-      long begin = busySince.get(i);
+    for (int i = 0; i < busySinceNanos.length(); i++) {
+      long begin = busySinceNanos.get(i);
       count += begin != 0 && now - begin > BLOCKED_WORKER_NANOS ? 1 : 0;
     }
     return count;

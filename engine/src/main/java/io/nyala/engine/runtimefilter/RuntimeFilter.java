@@ -36,7 +36,7 @@ public final class RuntimeFilter {
    * A bitmap is always used if the range of the values is below this limit, even for few values.
    * Such a bitmap takes at most 1 MiB and is much faster to probe than a Bloom filter.
    */
-  private static final long SMALL_RANGE = 1L << 23;
+  private static final long ALWAYS_BITMAP_RANGE = 1L << 23;
 
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -143,7 +143,8 @@ public final class RuntimeFilter {
       return new RuntimeFilter(isNumeric, true, 0, -1, new long[0], 0, BoundedNumberSet.NONE, null);
     }
     long range = max - min; // negative if the range does not fit into a long
-    long limit = Math.min(MAX_BITS, Math.max(SMALL_RANGE, MAX_BITMAP_RANGE_PER_VALUE * count));
+    long limit =
+        Math.min(MAX_BITS, Math.max(ALWAYS_BITMAP_RANGE, MAX_BITMAP_RANGE_PER_VALUE * count));
     boolean exact = isNumeric && range >= 0 && range < limit;
     int words;
     if (exact) {

@@ -157,7 +157,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
 
     private List<Integer> assignExecutors(PlanFragment fragment) {
       return switch (fragment.distribution()) {
-        case SOURCE -> placeSource(fragment);
+        case SOURCE -> assignScanExecutors(fragment);
         case HASH -> {
           List<Integer> all = new ArrayList<>();
           for (int i = 0; i < executors.size(); i++) {
@@ -165,9 +165,9 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
           }
           yield all;
         }
-        case BUCKETS -> placeBuckets(fragment);
+        case BUCKETS -> assignBucketExecutors(fragment);
         case SINGLE -> {
-          placeSplits(fragment, List.of(anyExecutor()));
+          assignSplitsToExecutors(fragment, List.of(anyExecutor()));
           yield List.of(anyExecutor());
         }
       };
@@ -177,8 +177,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
       return Math.floorMod(plan.constants().queryId().hashCode(), executors.size());
     }
 
-    private List<Integer> placeSource(PlanFragment fragment) {
-      placeSplits(fragment, List.of());
+    private List<Integer> assignScanExecutors(PlanFragment fragment) {
+      assignSplitsToExecutors(fragment, List.of());
       TreeSet<Integer> used =
           new TreeSet<>(assignedSplits.getOrDefault(fragment.id(), Map.of()).keySet());
       if (used.isEmpty()) {
@@ -191,7 +191,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * Assigns each bucket to an executor. The splits of a bucket go to the same executor, whichever
      * scan they belong to.
      */
-    private List<Integer> placeBuckets(PlanFragment fragment) {
+    private List<Integer> assignBucketExecutors(PlanFragment fragment) {
       List<TableScan> scans = scans(fragment.root());
       int count = 0;
       for (TableScan scan : scans) {
@@ -262,7 +262,7 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
      * @param fixedExecutor contains the index of the single executor that receives all splits, or
      *     is empty to distribute the splits over all executors
      */
-    private void placeSplits(PlanFragment fragment, List<Integer> fixedExecutor) {
+    private void assignSplitsToExecutors(PlanFragment fragment, List<Integer> fixedExecutor) {
       for (TableScan scan : scans(fragment.root())) {
         List<Split> scanSplits = splits.getOrDefault(scan.id(), List.of());
         List<List<AssignedSplit>> perExecutor;

@@ -57,7 +57,7 @@ public final class SplitAssigner {
         int executor =
             loads.assignToExecutor(
                 cost(split),
-                affinity(split),
+                rendezvousKey(split),
                 candidate -> distance(split, candidate).compareTo(locality) <= 0,
                 locality == Locality.OFF_SWITCH);
         if (executor < 0) {
@@ -92,7 +92,7 @@ public final class SplitAssigner {
             .sorted(Comparator.comparingLong(bucket -> -costs[bucket]))
             .toList();
     for (int bucket : order) {
-      long[] near = nearBytes(buckets.get(bucket));
+      long[] near = localityScores(buckets.get(bucket));
       long[] nearest = Arrays.stream(near).distinct().sorted().toArray();
       int executor = -1;
       for (int i = nearest.length - 1; executor < 0; i--) {
@@ -110,7 +110,7 @@ public final class SplitAssigner {
    * Returns a locality score for each executor: the bytes of the splits that are on its rack, with
    * bytes on its own host counted twice.
    */
-  private long[] nearBytes(List<Split> splits) {
+  private long[] localityScores(List<Split> splits) {
     long[] bytes = new long[executors.size()];
     for (int i = 0; i < bytes.length; i++) {
       for (Split split : splits) {
@@ -138,7 +138,7 @@ public final class SplitAssigner {
    * Returns the key of a split for rendezvous hashing. It depends only on the path and the offset,
    * so it is the same in every query.
    */
-  private static long affinity(Split split) {
+  private static long rendezvousKey(Split split) {
     return 31L * split.path().hashCode() + split.start();
   }
 

@@ -16,7 +16,7 @@ public final class SpillReader {
   private final SpillFile file;
   private CompletableFuture<SpillFile.@Nullable Block> next;
   private CompletableFuture<Void> changed;
-  private long blocks;
+  private long blocksRead;
   private boolean finished;
 
   SpillReader(SpillFile file) {
@@ -44,7 +44,7 @@ public final class SpillReader {
       finished = true;
       return null;
     }
-    next = file.read(++blocks, block.nextPosition());
+    next = file.read(++blocksRead, block.nextPosition());
     changed = whenSettled(next);
     return block.batch();
   }

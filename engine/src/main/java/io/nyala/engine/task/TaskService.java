@@ -41,7 +41,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
    * How long a RUN call waits for the query to finish, so that the response can contain the whole
    * result.
    */
-  private static final Duration QUICK_QUERY_WAIT = Duration.ofMillis(50);
+  private static final Duration RUN_RESPONSE_WAIT = Duration.ofMillis(50);
 
   private static final Set<String> EXECUTOR_TO_EXECUTOR_METHODS =
       Set.of(
@@ -71,7 +71,8 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     this.watchdog = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("orphan-watch"));
     long period = Math.max(100, services.config().orphanTimeout().toMillis() / 4);
     var unused =
-        watchdog.scheduleWithFixedDelay(this::dropOrphans, period, period, TimeUnit.MILLISECONDS);
+        watchdog.scheduleWithFixedDelay(
+            this::releaseOrphanedQueries, period, period, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -123,7 +124,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   }
 
   private CompletableFuture<ByteBuffer> create(ByteBuffer bytes) {
-    logBegin(create(QueryRequest.decode(bytes)));
+    logQueryStart(create(QueryRequest.decode(bytes)));
     return TaskProtocol.emptyAnswer();
   }
 
@@ -141,7 +142,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
    * Logs the start of a query. Queries that finish within the RUN call are not logged here, because
    * they are frequent and the coordinator logs them.
    */
-  private static void logBegin(QueryTasks query) {
+  private static void logQueryStart(QueryTasks query) {
     LOG.info("Query {} runs with {} tasks", query.key(), query.taskCount());
   }
 
@@ -155,7 +156,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     Task result = query.task(request.tasks().get(request.tasks().size() - 1).id());
     query.start();
     return query
-        .whenEndedOrTimedOut(QUICK_QUERY_WAIT)
+        .whenEndedOrTimedOut(RUN_RESPONSE_WAIT)
         .thenCompose(nothing -> createRunResponse(query, result, answerBytes))
         .thenApply(RunResponse::encode);
   }
@@ -168,13 +169,13 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       QueryTasks query, Task result, long maxBytes) {
     QueryStatus status = query.status();
     if (status.failure().isPresent() || !query.isEnded()) {
-      logBegin(query);
+      logQueryStart(query);
       return CompletableFuture.completedFuture(
           new RunResponse(status, new FetchedPages(List.of(), false), false));
     }
     FetchedPages pages = takePages(result, maxBytes);
     if (!pages.finished()) {
-      logBegin(query);
+      logQueryStart(query);
       return CompletableFuture.completedFuture(new RunResponse(status, pages, false));
     }
     queries.remove(query.key(), query);
@@ -188,7 +189,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     while (bytes < maxBytes) {
       // does not block, because an ended task either has pages or is finished
       FetchedPages next =
-          task.output().fetch(0, pages.size(), maxBytes - bytes, QUICK_QUERY_WAIT).join();
+          task.output().fetch(0, pages.size(), maxBytes - bytes, RUN_RESPONSE_WAIT).join();
       if (next.finished()) {
         return new FetchedPages(pages, true);
       }
@@ -319,7 +320,7 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     return query;
   }
 
-  private void dropOrphans() {
+  private void releaseOrphanedQueries() {
     long now = System.nanoTime();
     for (QueryTasks query : queries.values()) {
       if (query.nanosSinceLastContact(now) > services.config().orphanTimeout().toNanos()) {

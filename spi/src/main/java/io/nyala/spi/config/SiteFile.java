@@ -36,7 +36,7 @@ public final class SiteFile {
       Element property = (Element) properties.item(i);
       String name = readElementText(file, property, "name");
       if (values.put(name, readElementText(file, property, "value")) != null) {
-        throw invalid(file, "sets " + name + " twice", null);
+        throw invalidFileError(file, "sets " + name + " twice", null);
       }
     }
     return new SiteConfiguration(values);
@@ -53,14 +53,14 @@ public final class SiteFile {
       builder.setErrorHandler(new DefaultHandler());
       return builder.parse(in);
     } catch (IOException | SAXException | ParserConfigurationException e) {
-      throw invalid(file, "cannot be read: " + e.getMessage(), e);
+      throw invalidFileError(file, "cannot be read: " + e.getMessage(), e);
     }
   }
 
   private static String readElementText(Path file, Element property, String tag) {
     NodeList found = property.getElementsByTagName(tag);
     if (found.getLength() != 1) {
-      throw invalid(
+      throw invalidFileError(
           file,
           "has a property with " + found.getLength() + " <" + tag + "> elements instead of one",
           null);
@@ -68,7 +68,7 @@ public final class SiteFile {
     return found.item(0).getTextContent().trim();
   }
 
-  private static NyalaException invalid(
+  private static NyalaException invalidFileError(
       Path file, String what, @org.jspecify.annotations.Nullable Exception cause) {
     String message = "Configuration file " + file + " " + what;
     return cause == null

@@ -92,7 +92,7 @@ public final class HiveErrors {
    * vendor code of {@code code}.
    */
   public static NyalaException ddlTask(ErrorCode code, String text) {
-    return task(code, code.vendorCode(), DDL_TASK, text);
+    return taskError(code, code.vendorCode(), DDL_TASK, text);
   }
 
   public static NyalaException ddlTask(ErrorCode code, String text, Throwable cause) {
@@ -104,7 +104,7 @@ public final class HiveErrors {
    * generic 40000.
    */
   public static NyalaException generalDdlTask(ErrorCode code, String text) {
-    return task(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK, text);
+    return taskError(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK, text);
   }
 
   public static NyalaException generalDdlTask(ErrorCode code, String text, Throwable cause) {
@@ -113,14 +113,14 @@ public final class HiveErrors {
 
   /** Creates an error in the format of Hive's MoveTask, which moves the files of LOAD DATA. */
   public static NyalaException moveTask(ErrorCode code, String text) {
-    return task(code, code.vendorCode(), "hive.ql.exec.MoveTask", text);
+    return taskError(code, code.vendorCode(), "hive.ql.exec.MoveTask", text);
   }
 
   /**
    * Creates an error in the format of Hive's ColumnStatsUpdateTask, which stores column statistics.
    */
   public static NyalaException columnStatisticsTask(ErrorCode code, String text) {
-    return task(code, code.vendorCode(), "hive.ql.exec.ColumnStatsUpdateTask", text);
+    return taskError(code, code.vendorCode(), "hive.ql.exec.ColumnStatsUpdateTask", text);
   }
 
   /**
@@ -179,7 +179,8 @@ public final class HiveErrors {
     return COMPILER_PREFIX.matcher(message).replaceFirst("");
   }
 
-  private static NyalaException task(ErrorCode code, int returnCode, String task, String text) {
+  private static NyalaException taskError(
+      ErrorCode code, int returnCode, String task, String text) {
     return new NyalaException(
         code,
         "Execution Error, return code "

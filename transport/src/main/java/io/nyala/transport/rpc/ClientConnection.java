@@ -128,7 +128,7 @@ final class ClientConnection {
         .addListener(
             (io.netty.channel.ChannelFuture connected) -> {
               if (!connected.isSuccess()) {
-                finish(connectionLost("cannot be reached: " + connected.cause().getMessage()));
+                finish(connectionLostError("cannot be reached: " + connected.cause().getMessage()));
                 return;
               }
               Channel channel = connected.channel();
@@ -164,12 +164,13 @@ final class ClientConnection {
       stuck = authenticatedChannel == null;
     }
     if (stuck) {
-      finish(connectionLost("did not finish the handshake within " + options.connectTimeout()));
+      finish(
+          connectionLostError("did not finish the handshake within " + options.connectTimeout()));
       channel.close();
     }
   }
 
-  private NyalaException connectionLost(String what) {
+  private NyalaException connectionLostError(String what) {
     return new NyalaException(
         ErrorCode.EXECUTOR_LOST,
         "The daemon "
@@ -244,7 +245,8 @@ final class ClientConnection {
             written -> {
               if (!written.isSuccess()) {
                 finish(
-                    connectionLost("is not reachable any more: " + written.cause().getMessage()));
+                    connectionLostError(
+                        "is not reachable any more: " + written.cause().getMessage()));
                 channel.close();
               }
             });
@@ -284,7 +286,7 @@ final class ClientConnection {
           silentIntervals++;
         }
         if (silentIntervals * options.pingInterval().toMillis() >= options.deadAfter().toMillis()) {
-          finish(connectionLost("has not answered for " + options.deadAfter()));
+          finish(connectionLostError("has not answered for " + options.deadAfter()));
           context.close();
         } else {
           context.writeAndFlush(new RpcFrame.Ping());
@@ -296,13 +298,13 @@ final class ClientConnection {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      finish(connectionLost("closed the connection"));
+      finish(connectionLostError("closed the connection"));
       context.fireChannelInactive();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
-      finish(connectionLost("is not reachable any more: " + error));
+      finish(connectionLostError("is not reachable any more: " + error));
       context.close();
     }
   }

@@ -52,25 +52,29 @@ final class OneTimeCertificate extends X509ExtendedKeyManager {
   /** Creates the certificate, RFC 5280, section 4.1, without extensions. */
   private static X509Certificate sign(KeyPair pair) throws GeneralSecurityException {
     byte[] name = new X500Principal("CN=one connection").getEncoded();
-    byte[] algorithm = der(SEQUENCE_TAG, ECDSA_WITH_SHA256);
+    byte[] algorithm = encodeDer(SEQUENCE_TAG, ECDSA_WITH_SHA256);
     byte[] content =
-        der(
+        encodeDer(
             SEQUENCE_TAG,
-            der(VERSION_TAG, der(INTEGER_TAG, new byte[] {2})),
-            der(INTEGER_TAG, new byte[] {1}),
+            encodeDer(VERSION_TAG, encodeDer(INTEGER_TAG, new byte[] {2})),
+            encodeDer(INTEGER_TAG, new byte[] {1}),
             algorithm,
             name,
-            der(
+            encodeDer(
                 SEQUENCE_TAG,
-                der(UTC_TIME, "700101000000Z".getBytes(StandardCharsets.US_ASCII)),
-                der(GENERALIZED_TIME, "99991231235959Z".getBytes(StandardCharsets.US_ASCII))),
+                encodeDer(UTC_TIME, "700101000000Z".getBytes(StandardCharsets.US_ASCII)),
+                encodeDer(GENERALIZED_TIME, "99991231235959Z".getBytes(StandardCharsets.US_ASCII))),
             name,
             pair.getPublic().getEncoded());
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(pair.getPrivate());
     signature.update(content);
     byte[] signed =
-        der(SEQUENCE_TAG, content, algorithm, der(BIT_STRING, new byte[] {0}, signature.sign()));
+        encodeDer(
+            SEQUENCE_TAG,
+            content,
+            algorithm,
+            encodeDer(BIT_STRING, new byte[] {0}, signature.sign()));
     return (X509Certificate)
         CertificateFactory.getInstance("X.509")
             .generateCertificate(new ByteArrayInputStream(signed));
@@ -80,7 +84,7 @@ final class OneTimeCertificate extends X509ExtendedKeyManager {
    * Encodes a DER element: the tag, the length in its shortest form, and the parts in order. The
    * content must be shorter than 64 KiB.
    */
-  private static byte[] der(int tag, byte[]... parts) {
+  private static byte[] encodeDer(int tag, byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
       length += part.length;

@@ -19,15 +19,15 @@ final class TlsDetector extends ByteToMessageDecoder {
   private static final int TLS_HANDSHAKE = 22;
 
   private final RpcTls tls;
-  private final Executor tasks;
+  private final Executor handshakeExecutor;
   private final Duration timeout;
 
   /**
-   * @param tasks runs the slow parts of the TLS negotiation
+   * @param handshakeExecutor runs the slow parts of the TLS negotiation
    */
-  TlsDetector(RpcTls tls, Executor tasks, Duration timeout) {
+  TlsDetector(RpcTls tls, Executor handshakeExecutor, Duration timeout) {
     this.tls = tls;
-    this.tasks = tasks;
+    this.handshakeExecutor = handshakeExecutor;
     this.timeout = timeout;
   }
 
@@ -35,7 +35,7 @@ final class TlsDetector extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws GeneralSecurityException {
     if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
-      SslHandler handler = new SslHandler(tls.createServerEngine(), tasks);
+      SslHandler handler = new SslHandler(tls.createServerEngine(), handshakeExecutor);
       handler.setHandshakeTimeoutMillis(timeout.toMillis());
       context.pipeline().addAfter(context.name(), "tls", handler);
     }

@@ -44,11 +44,11 @@ final class CovarianceAccumulator implements Accumulator {
   private static final int FIRST_SQUARES = 2;
   private static final int SECOND_SQUARES = 3;
   private static final int PRODUCTS = 4;
-  private static final int SUM_COUNT = 5;
+  private static final int DOUBLE_STATE_COLUMNS = 5;
 
   private final Statistic statistic;
   private final LongPages counts = new LongPages();
-  private final LongPages[] sums = new LongPages[SUM_COUNT];
+  private final LongPages[] sums = new LongPages[DOUBLE_STATE_COLUMNS];
 
   CovarianceAccumulator(Statistic statistic) {
     this.statistic = statistic;
@@ -105,11 +105,11 @@ final class CovarianceAccumulator implements Accumulator {
   @Override
   public void merge(int[] groups, int count, DecodedColumn[] state) {
     long[] stateCounts = ((LongVector) state[0].base()).values();
-    double[] other = new double[SUM_COUNT];
+    double[] other = new double[DOUBLE_STATE_COLUMNS];
     for (int i = 0; i < count; i++) {
       long n = stateCounts[state[0].basePosition(i)];
       if (n > 0) {
-        for (int k = 0; k < SUM_COUNT; k++) {
+        for (int k = 0; k < DOUBLE_STATE_COLUMNS; k++) {
           DecodedColumn column = state[k + 1];
           other[k] = ((DoubleVector) column.base()).values()[column.basePosition(i)];
         }
@@ -134,11 +134,11 @@ final class CovarianceAccumulator implements Accumulator {
 
   @Override
   public Vector[] state(int from, int count) {
-    Vector[] state = new Vector[SUM_COUNT + 1];
+    Vector[] state = new Vector[DOUBLE_STATE_COLUMNS + 1];
     long[] rows = new long[count];
     counts.copyTo(from, rows, count);
     state[0] = new LongVector(count, null, rows);
-    for (int k = 0; k < SUM_COUNT; k++) {
+    for (int k = 0; k < DOUBLE_STATE_COLUMNS; k++) {
       double[] values = new double[count];
       for (int i = 0; i < count; i++) {
         values[i] = get(k, from + i);
@@ -190,11 +190,11 @@ final class CovarianceAccumulator implements Accumulator {
 
   @Override
   public long growthBytes(DecodedColumn[] arguments, int groups, int count) {
-    return (SUM_COUNT + 1) * counts.growthBytes(groups + count);
+    return (DOUBLE_STATE_COLUMNS + 1) * counts.growthBytes(groups + count);
   }
 
   @Override
   public long bytes() {
-    return (SUM_COUNT + 1) * counts.bytes();
+    return (DOUBLE_STATE_COLUMNS + 1) * counts.bytes();
   }
 }

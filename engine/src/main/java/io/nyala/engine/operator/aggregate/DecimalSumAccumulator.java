@@ -48,7 +48,7 @@ final class DecimalSumAccumulator implements Accumulator {
   private final LongPages overflows = new LongPages();
 
   /** Length of {@link #overflows}. Groups with this or a higher number have no carries. */
-  private int groupsWithOverflows;
+  private int groupsWithCarrySlot;
 
   private int groupCount;
 
@@ -77,13 +77,13 @@ final class DecimalSumAccumulator implements Accumulator {
   public void add(int[] groups, int count, DecodedColumn[] arguments) {
     DecodedColumn column = arguments[0];
     if (column.base() instanceof LongVector vector) {
-      addNarrow(groups, count, vector.values(), column.ids(), column.nulls());
+      add64BitValues(groups, count, vector.values(), column.ids(), column.nulls());
     } else {
-      addWide(groups, count, (Decimal128Vector) column.base(), column.ids(), column.nulls());
+      add128Bit(groups, count, (Decimal128Vector) column.base(), column.ids(), column.nulls());
     }
   }
 
-  private void addNarrow(
+  private void add64BitValues(
       int[] groups, int count, long[] values, int @Nullable [] ids, boolean @Nullable [] nulls) {
     if (groupCount == 1) {
       addToSingleGroup(count, values, ids, nulls);
@@ -119,7 +119,7 @@ final class DecimalSumAccumulator implements Accumulator {
     addToGroup(0, 0, sum, rows);
   }
 
-  private void addWide(
+  private void add128Bit(
       int[] groups,
       int count,
       Decimal128Vector vector,
@@ -130,7 +130,7 @@ final class DecimalSumAccumulator implements Accumulator {
     for (int i = 0; i < count; i++) {
       int p = ids == null ? i : ids[i];
       if (nulls == null || !nulls[p]) {
-        addWide(groups[i], highs[p], lows[p], 1);
+        add128Bit(groups[i], highs[p], lows[p], 1);
       }
     }
   }
@@ -157,20 +157,20 @@ final class DecimalSumAccumulator implements Accumulator {
       carry += before < 0 ? -1 : 1;
     }
     if (carry != 0) {
-      ensureOverflows(group);
+      ensureCarryCapacity(group);
       overflows.add(group, carry);
     }
   }
 
   /** Grows {@link #overflows} until it has an element for the group. */
-  private void ensureOverflows(int group) {
-    if (group >= groupsWithOverflows) {
+  private void ensureCarryCapacity(int group) {
+    if (group >= groupsWithCarrySlot) {
       overflows.ensureCapacity(group + 1);
-      groupsWithOverflows = group + 1;
+      groupsWithCarrySlot = group + 1;
     }
   }
 
-  private void addWide(int group, long valueHigh, long valueLow, long rows) {
+  private void add128Bit(int group, long valueHigh, long valueLow, long rows) {
     // addToGroup reads the low half as signed, which is 2⁶⁴ too small if its top bit is set. Adding
     // that bit to the carries compensates.
     addToGroup(group, valueHigh + (valueLow >>> 63), valueLow, rows);
@@ -183,7 +183,7 @@ final class DecimalSumAccumulator implements Accumulator {
 
   /** Returns the upper half of the sum in two's complement. */
   private long highHalf(int group) {
-    long carries = group < groupsWithOverflows ? overflows.get(group) : 0;
+    long carries = group < groupsWithCarrySlot ? overflows.get(group) : 0;
     return carries + (sums.get(2 * group) >> 63);
   }
 
@@ -198,7 +198,7 @@ final class DecimalSumAccumulator implements Accumulator {
   private void markOverflow(int group) {
     sums.set(2 * group, 0);
     sums.set(2 * group + 1, -1);
-    ensureOverflows(group);
+    ensureCarryCapacity(group);
     overflows.set(group, 0);
   }
 
@@ -225,7 +225,7 @@ final class DecimalSumAccumulator implements Accumulator {
         if (vector.high()[p] == OVERFLOW_MARKER) {
           markOverflow(group);
         } else {
-          addWide(group, vector.high()[p], vector.low()[p], rows);
+          add128Bit(group, vector.high()[p], vector.low()[p], rows);
         }
       }
     }

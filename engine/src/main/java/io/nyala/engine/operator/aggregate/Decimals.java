@@ -9,14 +9,14 @@ final class Decimals {
   /** Largest number of digits of a long. */
   private static final int LONG_DIGITS = 19;
 
-  private static final long[] POWER_HIGH = new long[39];
-  private static final long[] POWER_LOW = new long[39];
+  private static final long[] POWERS_OF_TEN_HIGH = new long[39];
+  private static final long[] POWERS_OF_TEN_LOW = new long[39];
 
   static {
-    for (int i = 0; i < POWER_HIGH.length; i++) {
+    for (int i = 0; i < POWERS_OF_TEN_HIGH.length; i++) {
       BigInteger power = BigInteger.TEN.pow(i);
-      POWER_HIGH[i] = power.shiftRight(64).longValueExact();
-      POWER_LOW[i] = power.longValue();
+      POWERS_OF_TEN_HIGH[i] = power.shiftRight(64).longValueExact();
+      POWERS_OF_TEN_LOW[i] = power.longValue();
     }
   }
 
@@ -36,9 +36,9 @@ final class Decimals {
         return false;
       }
     }
-    return magnitudeHigh != POWER_HIGH[precision]
-        ? magnitudeHigh < POWER_HIGH[precision]
-        : Long.compareUnsigned(magnitudeLow, POWER_LOW[precision]) < 0;
+    return magnitudeHigh != POWERS_OF_TEN_HIGH[precision]
+        ? magnitudeHigh < POWERS_OF_TEN_HIGH[precision]
+        : Long.compareUnsigned(magnitudeLow, POWERS_OF_TEN_LOW[precision]) < 0;
   }
 
   /**
@@ -51,7 +51,7 @@ final class Decimals {
       long high, long low, int shift, long divisor, int precision, long[] result) {
     // Fast path: the value fits into a long even after it is multiplied by up to 10^4.
     if (high == low >> 63 && shift >= 0 && shift <= 4 && Math.abs(low) < Long.MAX_VALUE / 20_000) {
-      long scaled = low * POWER_LOW[shift];
+      long scaled = low * POWERS_OF_TEN_LOW[shift];
       long quotient = scaled / divisor;
       long remainder = Math.abs(scaled % divisor);
       if (remainder >= divisor - remainder) {

@@ -62,7 +62,7 @@ public final class JoinBridge {
   private CompletableFuture<Void> revocation = Operator.NOT_BLOCKED;
   private @Nullable NyalaException failure;
   private @Nullable JoinProperties properties;
-  private @Nullable OperatorContext lastClosedContext;
+  private @Nullable OperatorContext deferredFreeTableContext;
   private boolean earlyEndAllowed;
 
   /**
@@ -290,7 +290,7 @@ public final class JoinBridge {
       activeTableUsers = 0;
       revokingContext = null;
       toComplete = revocation;
-      closed = lastClosedContext;
+      closed = deferredFreeTableContext;
     }
     if (closed != null) {
       freeTable(closed);
@@ -354,7 +354,7 @@ public final class JoinBridge {
         isLastProbe = --unfinishedProbes == 0 && openProbes > 0;
       }
       if (isLastProbe && revokingContext != null) {
-        lastClosedContext = context;
+        deferredFreeTableContext = context;
         isLastProbe = false;
       }
     }

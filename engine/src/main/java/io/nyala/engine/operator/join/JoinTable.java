@@ -34,7 +34,7 @@ final class JoinTable {
   /** Flag that is set on the head row of a linked list once all rows of that list have matched. */
   private static final byte ALL_MATCHED = 2;
 
-  private static final int MAX_HEADS = 1 << 30;
+  private static final int MAX_ARRAY_LENGTH = 1 << 30;
   private static final int ROWS_PER_STEP = 4096;
   private static final int[] NO_ROWS = {};
 
@@ -84,7 +84,8 @@ final class JoinTable {
     int bits = Math.min(MAX_CODE_BITS, Long.SIZE - rowBits);
     this.codes = KeyCodes.of(rows, properties, bits, cancellation);
     int slotCount = Math.toIntExact(slotCountFor(size));
-    boolean dense = codes.isExact() && codes.codeCount() <= Math.min(MAX_HEADS, 2L * slotCount);
+    boolean dense =
+        codes.isExact() && codes.codeCount() <= Math.min(MAX_ARRAY_LENGTH, 2L * slotCount);
     this.heads = dense ? new int[(int) codes.codeCount()] : null;
     this.slots = new long[dense ? 0 : slotCount];
   }
@@ -137,7 +138,7 @@ final class JoinTable {
       return rows + (properties.isRange() ? RangeIndex.bytes(rows) : 0);
     }
     long slots = slotCountFor(rows);
-    return slots > MAX_HEADS
+    return slots > MAX_ARRAY_LENGTH
         ? Long.MAX_VALUE >> 8
         : 8L * slots + new IntPages().growthBytes(rows) + 5L * rows;
   }

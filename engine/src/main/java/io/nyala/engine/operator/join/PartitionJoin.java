@@ -66,7 +66,7 @@ final class PartitionJoin {
   private long buildRowsTaken;
   private @Nullable VectorBatch pendingBatch;
   private @Nullable RowStore rows;
-  private @Nullable LongPages matchedBefore;
+  private @Nullable LongPages spilledMatchedFlags;
   private @Nullable GroupTable distinctKeys;
   private @Nullable JoinTable table;
   private long chunkBytes;
@@ -106,7 +106,7 @@ final class PartitionJoin {
   private void startNewChunk() {
     table = null;
     rows = new RowStore(properties.buildTypes());
-    matchedBefore = properties.tracksBuildMatches() ? new LongPages() : null;
+    spilledMatchedFlags = properties.tracksBuildMatches() ? new LongPages() : null;
     distinctKeys =
         properties.keepsOneBuildRowPerKey()
             ? GroupTable.create(
@@ -115,7 +115,7 @@ final class PartitionJoin {
                     .toList())
             : null;
     chunkBytes = 0;
-    output.setOperatorBytes(fixedBytes());
+    output.setOperatorBytes(overheadBytes());
     step = Step.LOADING;
   }
 
@@ -123,7 +123,7 @@ final class PartitionJoin {
    * Returns the bytes that this object holds in addition to the table: batches read ahead from both
    * files, and the bits per probe row.
    */
-  private long fixedBytes() {
+  private long overheadBytes() {
     return 2 * partition.build().largestBatchBytes()
         + 2 * partition.probe().largestBatchBytes()
         + bitmapBytes;
@@ -180,7 +180,7 @@ final class PartitionJoin {
       }
       pendingBatch = batch;
       if (!add(store, batch)) {
-        if (chunkIndex == 0 && canPartition()) {
+        if (chunkIndex == 0 && canRepartition()) {
           repartition();
         } else {
           startProbing(store);
@@ -204,7 +204,7 @@ final class PartitionJoin {
       keys[i] = columns[properties.buildKeys()[i]];
     }
     GroupTable keysSeen = distinctKeys;
-    LongPages flags = matchedBefore;
+    LongPages flags = spilledMatchedFlags;
     int size = store.size() + count;
     long needed =
         chunkBytes
@@ -213,11 +213,11 @@ final class PartitionJoin {
             + (keysSeen == null ? 0 : keysSeen.growthBytes(keys, count))
             + JoinTable.buildBytes(properties, size);
     if (store.size() == 0) {
-      output.setOperatorBytes(fixedBytes() + needed);
+      output.setOperatorBytes(overheadBytes() + needed);
     } else {
       boolean fitsWorkingMemory = needed <= context.memory().workingBytes();
       if ((!fitsWorkingMemory && context.memory().isNearLimit())
-          || !output.trySetOperatorBytes(fixedBytes() + needed)) {
+          || !output.trySetOperatorBytes(overheadBytes() + needed)) {
         return false;
       }
     }
@@ -244,7 +244,7 @@ final class PartitionJoin {
     return true;
   }
 
-  private boolean canPartition() {
+  private boolean canRepartition() {
     return properties.spillPartitionCount() > 1
         && partition.level() < JoinPartition.MAX_PARTITIONING_LEVEL;
   }
@@ -253,7 +253,7 @@ final class PartitionJoin {
     distinctKeys = null;
     JoinTable built =
         JoinTable.build(store, properties, properties.tracksBuildMatches(), context.cancellation());
-    LongPages flags = matchedBefore;
+    LongPages flags = spilledMatchedFlags;
     if (flags != null) {
       int[] row = new int[1];
       for (int i = 0; i < store.size(); i++) {
@@ -268,7 +268,7 @@ final class PartitionJoin {
       int sets = (probeMatched == null ? 0 : 1) + (probeUnknown == null ? 0 : 1);
       bitmapBytes = sets * RowBitmap.bytes(partition.probe().rows());
       output.setOperatorBytes(
-          fixedBytes() + chunkBytes + JoinTable.buildBytes(properties, store.size()));
+          overheadBytes() + chunkBytes + JoinTable.buildBytes(properties, store.size()));
     }
     probeReader = partition.probe().reader();
     probeRow = 0;
@@ -358,7 +358,7 @@ final class PartitionJoin {
     distinctKeys = null;
     chunkBytes = 0;
     output.setOperatorBytes(
-        fixedBytes() + 2 * PartitionBuffer.fullBytes(context.memory().effectiveLimit()));
+        overheadBytes() + 2 * PartitionBuffer.fullBytes(context.memory().effectiveLimit()));
     PartitionFiles build = createPartitionFiles();
     PartitionFiles probe = createPartitionFiles();
     List<JoinPartition> childPartitions = new ArrayList<>();

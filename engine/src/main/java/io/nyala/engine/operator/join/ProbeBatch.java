@@ -92,7 +92,7 @@ final class ProbeBatch {
     }
     return skipsMatchedBuildRows
         ? nextUnmatchedCandidates(positions, buildRows, limit)
-        : nextOfAllCandidates(positions, buildRows, limit);
+        : nextCandidatesIncludingMatched(positions, buildRows, limit);
   }
 
   /** Like {@link #nextCandidates}, for a table in which no two build rows have the same key. */
@@ -143,7 +143,7 @@ final class ProbeBatch {
     return count;
   }
 
-  private int nextOfAllCandidates(int[] positions, int[] buildRows, int limit) {
+  private int nextCandidatesIncludingMatched(int[] positions, int[] buildRows, int limit) {
     int count = 0;
     int size = batch.size();
     while (row < size && count < limit) {

@@ -76,7 +76,7 @@ public final class NumberSort {
       if ((varying >>> shift & BYTE_MASK) == 0) {
         continue;
       }
-      scatter(source, sourceRows, target, targetRows, from, end, shift);
+      distributeByByte(source, sourceRows, target, targetRows, from, end, shift);
       long[] swap = source;
       source = target;
       target = swap;
@@ -90,7 +90,7 @@ public final class NumberSort {
     }
   }
 
-  private void scatter(
+  private void distributeByByte(
       long[] source,
       int[] sourceRows,
       long[] target,

@@ -199,15 +199,15 @@ record FrameBounds(int[] start, int[] end) {
         high = rows.peerStart()[high - 1];
       }
       boolean back = bound.kind() == BoundKind.PRECEDING;
-      boolean minus = back == ascending;
+      boolean subtractsOffset = back == ascending;
       while (low < high) {
         int middle = (low + high) >>> 1;
         int order =
             switch (kind) {
-              case LONG -> compareLongs(middle, i, bound, minus);
-              case TIMESTAMP -> compareTimestamps(middle, i, bound, minus);
-              case DECIMAL128 -> compareWideDecimals(middle, i, bound, minus);
-              default -> compareDoubles(middle, i, bound, minus);
+              case LONG -> compareLongs(middle, i, bound, subtractsOffset);
+              case TIMESTAMP -> compareTimestamps(middle, i, bound, subtractsOffset);
+              case DECIMAL128 -> compareWideDecimals(middle, i, bound, subtractsOffset);
+              default -> compareDoubles(middle, i, bound, subtractsOffset);
             };
         int inOrder = ascending ? order : -order;
         if (after ? inOrder <= 0 : inOrder < 0) {
@@ -223,29 +223,29 @@ record FrameBounds(int[] start, int[] end) {
      * Compares the key at position {@code at} with the key at position {@code i} plus or minus the
      * offset.
      */
-    private int compareLongs(int at, int i, Bound bound, boolean minus) {
+    private int compareLongs(int at, int i, Bound bound, boolean subtractsOffset) {
       Object value = offsetValue(bound);
       long offset =
           value instanceof BigDecimal decimal ? decimal.unscaledValue().longValue() : (Long) value;
-      long limit = minus ? longs[i] - offset : longs[i] + offset;
-      boolean overflow = minus ? limit > longs[i] : limit < longs[i];
+      long limit = subtractsOffset ? longs[i] - offset : longs[i] + offset;
+      boolean overflow = subtractsOffset ? limit > longs[i] : limit < longs[i];
       if (overflow) {
-        return minus ? 1 : -1;
+        return subtractsOffset ? 1 : -1;
       }
       return Long.compare(longs[at], limit);
     }
 
-    private int compareTimestamps(int at, int i, Bound bound, boolean minus) {
-      int order = compareLongs(at, i, bound, minus);
+    private int compareTimestamps(int at, int i, Bound bound, boolean subtractsOffset) {
+      int order = compareLongs(at, i, bound, subtractsOffset);
       return order != 0 ? order : Long.compare(lowerParts[at], lowerParts[i]);
     }
 
-    private int compareWideDecimals(int at, int i, Bound bound, boolean minus) {
+    private int compareWideDecimals(int at, int i, Bound bound, boolean subtractsOffset) {
       Int128 offset = wideOffsets.computeIfAbsent(bound, OrderKeyIndex::wideOffset);
       wideLimit.set(longs[i], lowerParts[i]);
-      boolean fits = minus ? wideLimit.subtract(offset) : wideLimit.add(offset);
+      boolean fits = subtractsOffset ? wideLimit.subtract(offset) : wideLimit.add(offset);
       if (!fits) {
-        return minus ? 1 : -1;
+        return subtractsOffset ? 1 : -1;
       }
       return Int128.compare(longs[at], lowerParts[at], wideLimit.high, wideLimit.low);
     }
@@ -256,9 +256,9 @@ record FrameBounds(int[] start, int[] end) {
       return offset;
     }
 
-    private int compareDoubles(int at, int i, Bound bound, boolean minus) {
+    private int compareDoubles(int at, int i, Bound bound, boolean subtractsOffset) {
       double offset = ((Number) offsetValue(bound)).doubleValue();
-      double limit = minus ? doubles[i] - offset : doubles[i] + offset;
+      double limit = subtractsOffset ? doubles[i] - offset : doubles[i] + offset;
       return Double.compare(doubles[at] + 0.0, limit + 0.0); // treats both zeros as equal
     }
   }

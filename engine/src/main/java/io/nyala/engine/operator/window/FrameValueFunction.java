@@ -76,7 +76,7 @@ final class FrameValueFunction extends FrameFunction {
     return new RowValueResult(rows, column, type, source, droppedRowsValue, upcoming);
   }
 
-  private boolean qualifies(ColumnStore store, int row) {
+  private boolean isEligibleRow(ColumnStore store, int row) {
     return !call.ignoreNulls() || !store.isNull(row);
   }
 
@@ -88,7 +88,7 @@ final class FrameValueFunction extends FrameFunction {
     int[] found = new int[rows.size()];
     int next = found.length;
     for (int i = found.length - 1; i >= 0; i--) {
-      next = qualifies(rows.column(column), rows.order()[i]) ? i : next;
+      next = isEligibleRow(rows.column(column), rows.order()[i]) ? i : next;
       found[i] = next;
     }
     return found;
@@ -102,7 +102,7 @@ final class FrameValueFunction extends FrameFunction {
     int[] found = new int[rows.size()];
     int latest = NONE;
     for (int i = 0; i < found.length; i++) {
-      latest = qualifies(rows.column(column), rows.order()[i]) ? i : latest;
+      latest = isEligibleRow(rows.column(column), rows.order()[i]) ? i : latest;
       found[i] = latest;
     }
     return found;
@@ -115,7 +115,7 @@ final class FrameValueFunction extends FrameFunction {
   private int chooseRow(ColumnStore store, int from, int end) {
     for (int i = 0; i < end - from; i++) {
       int row = isLastValue ? end - 1 - i : from + i;
-      if (qualifies(store, row)) {
+      if (isEligibleRow(store, row)) {
         return row;
       }
     }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamedPartition {
   private enum Step {
     /** Receives rows from the sort and computes the results that later rows cannot change. */
-    GATHERING,
+    BUFFERING,
     /** Receives rows from the sort and writes them to disk. */
     WRITING,
     /** Reads rows from disk and computes results. */
@@ -58,7 +58,7 @@ final class StreamedPartition {
   private final SortedRowQueue rows;
   private final RowStore partitionKeyRow;
 
-  private Step step = Step.GATHERING;
+  private Step step = Step.BUFFERING;
   private boolean inputEnded;
   private PartitionContext partitionContext = PartitionContext.NONE;
 
@@ -122,7 +122,7 @@ final class StreamedPartition {
    */
   boolean acceptsRows() {
     boolean mustCompute =
-        step == Step.GATHERING && (rows.bytes() >= computeThresholdBytes || mustWrite());
+        step == Step.BUFFERING && (rows.bytes() >= computeThresholdBytes || shouldSpill());
     return !inputEnded && !pendingWrite.isActive() && !mustCompute;
   }
 
@@ -130,14 +130,14 @@ final class StreamedPartition {
    * Returns whether the buffered rows should be spilled: memory is short, and spilling would free a
    * useful amount.
    */
-  private boolean mustWrite() {
-    return canWrite()
+  private boolean shouldSpill() {
+    return canSpill()
         && rows.bytes() > Math.max(2 * chunkBytes, context.memory().workingBytes())
         && context.memory().isNearLimit();
   }
 
-  private boolean canWrite() {
-    return step == Step.GATHERING
+  private boolean canSpill() {
+    return step == Step.BUFFERING
         && context.spill() != null
         && functions.stream().allMatch(WindowFunction::canLookAhead);
   }
@@ -202,7 +202,7 @@ final class StreamedPartition {
 
   /** Returns the bytes that {@link #startRevoke} could free. */
   long revocableBytes() {
-    return canWrite() && !inputEnded ? rows.bytes() : 0;
+    return canSpill() && !inputEnded ? rows.bytes() : 0;
   }
 
   CompletableFuture<Void> startRevoke() {
@@ -309,7 +309,7 @@ final class StreamedPartition {
     if (pendingWrite.isActive() || step == Step.WRITING || (step == Step.READING && !read())) {
       return null;
     }
-    if (inputEnded && mustWrite()) {
+    if (inputEnded && shouldSpill()) {
       startWriting();
       return null;
     }
@@ -328,7 +328,7 @@ final class StreamedPartition {
     }
     boolean hasMemory =
         context.memory().trySet(rows.bytes() + overheadBytes() + workingBytes(rows.size()));
-    if (canWrite() && (!hasMemory || mustWrite())) {
+    if (canSpill() && (!hasMemory || shouldSpill())) {
       startWriting();
     } else {
       computeThresholdBytes = 2 * rows.bytes();

@@ -43,7 +43,7 @@ final class Restrictions {
    * Permissions that even library code does not get when a function calls it. With these
    * permissions a function could remove the restrictions or redirect the standard streams.
    */
-  private static final Set<String> HARMFUL_PERMISSIONS =
+  private static final Set<String> FORBIDDEN_PERMISSIONS =
       Set.of("setSecurityManager", "createSecurityManager", "createClassLoader", "setIO");
 
   /**
@@ -72,7 +72,7 @@ final class Restrictions {
 
   /**
    * Creates a thread that runs user-defined functions. On this thread, library code is restricted
-   * as well: for example, it lacks {@link #HARMFUL_PERMISSIONS} and cannot read arbitrary files.
+   * as well: for example, it lacks {@link #FORBIDDEN_PERMISSIONS} and cannot read arbitrary files.
    * This is necessary because users can create functions from Hive's own classes, some of which
    * call arbitrary methods or read files.
    */
@@ -129,7 +129,7 @@ final class Restrictions {
       }
       String name = permission.getName();
       if (domain == USER_CODE_DOMAIN && permission instanceof RuntimePermission) {
-        return !HARMFUL_PERMISSIONS.contains(name)
+        return !FORBIDDEN_PERMISSIONS.contains(name)
             && !name.startsWith("exitVM")
             && !name.startsWith("loadLibrary.");
       }

@@ -84,15 +84,15 @@ public final class HdfsControl {
 
   /** Stops one role. Its process continues to run. */
   public void stop(String role) throws IOException {
-    sendToOwner("stop", role);
+    sendToProcessOfRole("stop", role);
   }
 
   /** Starts one role that was stopped. */
   public void start(String role) throws IOException {
-    sendToOwner("start", role);
+    sendToProcessOfRole("start", role);
   }
 
-  private void sendToOwner(String verb, String role) throws IOException {
+  private void sendToProcessOfRole(String verb, String role) throws IOException {
     for (ManagedProcess process : processes) {
       if (process.isRunning() && request(process, "status").containsKey(role)) {
         request(process, verb + " " + role);

@@ -26,8 +26,9 @@ final class NotificationRows {
    * until it ends.
    */
   static void insert(Connection connection, List<NotificationEvent> events) throws SQLException {
-    long event = reserve(connection, EVENT_ID_SEQUENCE, "\"NEXT_EVENT_ID\"", events.size());
-    long key = reserve(connection, ROW_ID_SEQUENCE, "\"NEXT_VAL\"", events.size());
+    long event =
+        reserveSequenceNumbers(connection, EVENT_ID_SEQUENCE, "\"NEXT_EVENT_ID\"", events.size());
+    long key = reserveSequenceNumbers(connection, ROW_ID_SEQUENCE, "\"NEXT_VAL\"", events.size());
     try (PreparedStatement insert =
         connection.prepareStatement(
             "insert into \"APP\".\"NOTIFICATION_LOG\" (\"NL_ID\", \"EVENT_ID\", \"EVENT_TIME\","
@@ -54,8 +55,8 @@ final class NotificationRows {
    *
    * @param row the sequence's table, followed by a space and the WHERE clause that selects its row
    */
-  private static long reserve(Connection connection, String row, String column, int count)
-      throws SQLException {
+  private static long reserveSequenceNumbers(
+      Connection connection, String row, String column, int count) throws SQLException {
     String[] parts = row.split(" ", 2);
     try (Statement statement = connection.createStatement()) {
       // The update must come first, because it locks the row.

@@ -138,11 +138,11 @@ final class SampleFiles {
             Path path = new Path(directory, part + ".tbl");
             int attempts = 0;
             do {
-              try (OutputStream out = createOn(host, files, path)) {
+              try (OutputStream out = createOnDataNode(host, files, path)) {
                 write(out, TpchTable.ORDERS, ONE_RACK_SCALE, part, RACK1_DATA_NODES.size());
               }
               attempts++;
-            } while (!isStoredOn(host, files, path) && attempts < PLACEMENT_ATTEMPTS);
+            } while (!isStoredOnDataNode(host, files, path) && attempts < PLACEMENT_ATTEMPTS);
           }
         });
   }
@@ -151,7 +151,8 @@ final class SampleFiles {
    * Creates a file with a preferred DataNode. The NameNode follows the preference unless that
    * DataNode is currently busier than others.
    */
-  private OutputStream createOn(int dataNode, FileSystem files, Path path) throws IOException {
+  private OutputStream createOnDataNode(int dataNode, FileSystem files, Path path)
+      throws IOException {
     InetSocketAddress address =
         InetSocketAddress.createUnresolved(
             "dn" + dataNode, ports.get("datanode" + dataNode + ".data"));
@@ -167,7 +168,8 @@ final class SampleFiles {
             new InetSocketAddress[] {address});
   }
 
-  private static boolean isStoredOn(int dataNode, FileSystem files, Path path) throws IOException {
+  private static boolean isStoredOnDataNode(int dataNode, FileSystem files, Path path)
+      throws IOException {
     BlockLocation[] blocks = files.getFileBlockLocations(path, 0, 1);
     return blocks.length > 0 && List.of(blocks[0].getHosts()).contains("dn" + dataNode);
   }
