@@ -7,16 +7,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of deleted rows. A key has three parts: the write id of the row's insertion, the bucket
- * and the number of the row. Immutable.
+ * The keys of the deleted rows of a transactional table. A key has three parts: the id of the write
+ * that inserted the row, the bucket, and the row number. Immutable.
  */
 public final class DeletedRows implements DeletedRowsCache.Deletes {
   public static final DeletedRows NONE = new DeletedRows(Map.of(), 0);
 
-  /** Heap bytes of a group without rows: map entry, key and array. */
+  /** Fixed heap bytes per {@link Group}, for its map entry, key and empty array. */
   private static final long GROUP_BYTES = 256;
 
-  /** The first two parts of a key. All rows that one statement inserts into one file share them. */
+  /**
+   * The write id and bucket of a row key. They are the same for all rows that one statement inserts
+   * into one file.
+   */
   private record Group(long writeId, int bucket) {}
 
   private final Map<Group, long[]> rows;

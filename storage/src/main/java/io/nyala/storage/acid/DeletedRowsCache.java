@@ -12,13 +12,13 @@ import java.util.concurrent.CompletionException;
 import java.util.function.LongPredicate;
 
 /**
- * Caches the most recently read keys of deleted rows. All files of a bucket have the same deleted
- * rows, and several of their splits are read at the same time. Thread-safe.
+ * Caches the most recently read keys of deleted rows. Caching helps because the same deletes apply
+ * to all files of a bucket, and many splits of these files are read at the same time. Thread-safe.
  */
 public final class DeletedRowsCache {
   private static final int MAX_ENTRIES = 1_000;
 
-  /** Deleted rows in any form, of a transactional table or of an Iceberg table. Immutable. */
+  /** An immutable set of deleted rows, of either a Hive transactional table or an Iceberg table. */
   public interface Deletes {
     /** Returns the heap size of the deleted rows in bytes. */
     long bytes();
@@ -34,14 +34,19 @@ public final class DeletedRowsCache {
   @FunctionalInterface
   public interface Reader {
     /**
-     * @param visibleWrites as in {@link RowVersions}
+     * Adds the keys in the file to the builder.
+     *
+     * @param visibleWrites Hive's serialized list of valid write ids; empty if all writes are
+     *     visible
      */
     void read(FileReference file, String visibleWrites, DeletedRows.Builder into)
         throws IOException;
   }
 
   /**
-   * @param user the user as whom HDFS is read
+   * The cache key for a Hive transactional table.
+   *
+   * @param user the HDFS user who reads the files
    */
   private record Key(String user, String visibleWrites, List<FileReference> files) {}
 
@@ -68,7 +73,7 @@ public final class DeletedRowsCache {
   /**
    * Returns the deleted rows that apply to a file. Blocks while they are read.
    *
-   * @param user the user as whom HDFS is read
+   * @param user the HDFS user who reads the files
    * @param memory an account for this call alone, from which the memory for the keys is reserved
    */
   public DeletedRows get(String user, RowVersions versions, MemoryContext memory, Reader reader)
@@ -90,9 +95,10 @@ public final class DeletedRowsCache {
   }
 
   /**
-   * Returns deleted rows of any kind. Blocks while they are read.
+   * Returns deleted rows from the cache, or loads them if they are missing. Blocks while they are
+   * read.
    *
-   * @param key the cache key, which must identify the files and the user as whom they are read
+   * @param key the cache key, which must identify the files and the HDFS user who reads them
    * @param memory an account for this call alone, from which {@code loader} reserves its memory
    */
   public <T extends Deletes> T get(
@@ -104,7 +110,7 @@ public final class DeletedRowsCache {
         existingEntry = entries.putIfAbsent(key, new Entry(ownResult, 0));
       }
       if (existingEntry == null) {
-        return read(key, ownResult, loader);
+        return loadAndCache(key, ownResult, loader);
       }
       try {
         Deletes rows = existingEntry.rows().join();
@@ -117,7 +123,7 @@ public final class DeletedRowsCache {
     }
   }
 
-  private <T extends Deletes> T read(
+  private <T extends Deletes> T loadAndCache(
       Record key, CompletableFuture<Deletes> result, Loader<T> loader) throws IOException {
     try {
       T rows = loader.load();

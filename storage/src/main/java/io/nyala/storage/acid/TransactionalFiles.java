@@ -33,17 +33,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionalFiles {
   /**
-   * Suffix of the side file of a file that a streaming client still writes. The side file has 8
-   * bytes for each flush; the last number is the length of the valid data.
+   * Name suffix of the side file that accompanies a data file while a streaming client is writing
+   * it. Each flush appends an 8-byte length to the side file. The last length gives the valid part
+   * of the data file.
    */
   private static final String FLUSH_LENGTH_SUFFIX = "_flush_length";
 
-  /** Files with row keys, which INSERT, UPDATE, DELETE, MERGE and compactions write. */
+  /**
+   * Matches the names of files that store row keys. INSERT, UPDATE, DELETE, MERGE and compactions
+   * write such files.
+   */
   private static final Pattern KEYED_FILE_NAME = Pattern.compile("bucket_(\\d{1,9})(?:_\\d{1,9})?");
 
   /**
-   * Files without row keys: those that were written before the table became transactional, and
-   * those that LOAD DATA added.
+   * Matches the names of files that do not store row keys. Such files were written before the table
+   * became transactional, or were added by LOAD DATA.
    */
   private static final Pattern KEYLESS_FILE_NAME =
       Pattern.compile("(\\d{1,9})_\\d{1,9}(?:_copy_\\d{1,9})?");
@@ -98,7 +102,7 @@ public final class TransactionalFiles {
     List<VersionedFile> files = new ArrayList<>();
     for (DirectoryFiles part : parts) {
       if (updatable) {
-        addVersioned(part, deletes, visible, needsRowIds, files);
+        addFilesWithRowVersions(part, deletes, visible, needsRowIds, files);
       } else {
         part.files().forEach(file -> files.add(new VersionedFile(file, Optional.empty())));
       }
@@ -119,15 +123,15 @@ public final class TransactionalFiles {
   }
 
   /**
-   * Returns all files of one directory of a table with updates, each with the information from
-   * which row keys are derived if the file does not store them.
+   * Adds row key information to the files of one directory of a full ACID table. The information is
+   * used to generate keys for files that do not store them.
    *
    * @param write null for the files that were written before the table became transactional
    */
   public List<VersionedFile> withKeys(
       @Nullable WriteDirectory write, List<DataFile> files, VisibleWrites visible) {
     List<VersionedFile> keyed = new ArrayList<>();
-    addVersioned(new DirectoryFiles(write, files), List.of(), visible, true, keyed);
+    addFilesWithRowVersions(new DirectoryFiles(write, files), List.of(), visible, true, keyed);
     return keyed;
   }
 
@@ -146,7 +150,10 @@ public final class TransactionalFiles {
    * @param directory null for the files that were written before the table became transactional
    */
   private record DirectoryFiles(@Nullable WriteDirectory directory, List<DataFile> files) {
-    /** Returns whether all rows are visible to a reader who may read the directory. */
+    /**
+     * Returns whether every row in this directory is visible, so that no row needs a write id
+     * check.
+     */
     boolean isVisibleAsWhole(VisibleWrites visible) {
       return directory == null
           || directory.kind() == Kind.BASE
@@ -154,7 +161,7 @@ public final class TransactionalFiles {
     }
   }
 
-  private void addVersioned(
+  private void addFilesWithRowVersions(
       DirectoryFiles part,
       List<DirectoryFiles> deletes,
       VisibleWrites visible,
@@ -210,15 +217,18 @@ public final class TransactionalFiles {
         : OptionalInt.empty();
   }
 
-  /** Returns the value of {@code bucketid} in Hive's format: version, bucket, statement. */
+  /**
+   * Encodes the {@code bucketid} part of a row key in Hive's format, which packs a format version,
+   * the bucket number and the statement number.
+   */
   private static int encodeBucketId(int number, @Nullable WriteDirectory directory) {
     int statement = directory == null ? 0 : Math.max(0, directory.statement());
     return WriteNames.bucketId(number, statement);
   }
 
   /**
-   * Returns the files that list deleted rows of a bucket. Hive writes the key of a row into the
-   * file with the number of the row's bucket.
+   * Returns the files that list deleted rows of a bucket. Hive writes the key of a deleted row to
+   * the delete file whose name has the row's bucket number.
    *
    * @param number empty if the bucket is unknown
    */
@@ -254,7 +264,7 @@ public final class TransactionalFiles {
         if (write != null) {
           writes.add(write);
         } else if (!DataFile.isHidden(name)) {
-          add(entry, files);
+          addFileOrDirectory(entry, files);
         }
       }
     } catch (FileNotFoundException e) {
@@ -284,7 +294,7 @@ public final class TransactionalFiles {
     return new DirectoryFiles(write, withFlushedLengths(files));
   }
 
-  private void add(LocatedFileStatus entry, List<DataFile> into) throws IOException {
+  private void addFileOrDirectory(LocatedFileStatus entry, List<DataFile> into) throws IOException {
     if (entry.isDirectory()) {
       addFilesRecursively(entry.getPath(), into);
     } else {
@@ -300,7 +310,7 @@ public final class TransactionalFiles {
     while (entries.hasNext()) {
       LocatedFileStatus entry = entries.next();
       if (!DataFile.isHidden(entry.getPath().getName())) {
-        add(entry, into);
+        addFileOrDirectory(entry, into);
       }
     }
   }

@@ -29,10 +29,10 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
   /**
    * Chooses the newest visible base and the visible deltas after it.
    *
-   * @param all every directory whose name {@link WriteDirectory} can read
-   * @param isCompacted returns whether a base without a compaction's number in its name was made by
-   *     a compaction. Hive 3 does not put that number into the name. Called rarely, because it
-   *     reads a file
+   * @param all all base and delta directories of the partition
+   * @param isCompacted returns whether a compaction created the given base. It is needed for bases
+   *     whose name has no compaction transaction id, as Hive 3 writes them. It reads a file, so it
+   *     is called only when necessary
    */
   static VisibleDirectories choose(
       List<WriteDirectory> all, VisibleWrites visible, Predicate<WriteDirectory> isCompacted) {
@@ -58,9 +58,10 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
   }
 
   /**
-   * Returns whether a reader may use a base. A compaction drops the rows of aborted writes, so that
-   * only open writes matter. A base that INSERT OVERWRITE created contains the rows of a single
-   * write.
+   * Returns whether a reader may use a base directory. A compacted base is usable if none of its
+   * writes is still open for the reader. Aborted writes do not matter, because the compaction
+   * dropped their rows. A base from INSERT OVERWRITE contains a single write, and is usable if that
+   * write is visible.
    */
   private static boolean isVisible(
       WriteDirectory base, VisibleWrites visible, Predicate<WriteDirectory> isCompacted) {
@@ -76,8 +77,9 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
   }
 
   /**
-   * Checks that the writes that the reader sees have not been merged with later ones. The metastore
-   * of Hive 3 may do that while a query is queued.
+   * Fails if a compacted base exists although the reader can use no base. In that case, the
+   * reader's rows have been merged with later writes. This can happen with Hive 3 while a query is
+   * queued.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -108,9 +110,9 @@ public record VisibleDirectories(Optional<WriteDirectory> base, List<WriteDirect
   }
 
   /**
-   * Returns the deltas that no other delta contains. A compaction has merged all deltas in its
-   * range of writes. Directories of the same range belong together if they are of different
-   * statements or kinds.
+   * Returns the visible deltas after the base, except those that a compaction has merged into a
+   * delta with a wider range of write ids. Several directories with the same range are all returned
+   * if they differ only in their statement number or their kind (delta or delete delta).
    */
   private static List<WriteDirectory> deltas(
       List<WriteDirectory> committedDirectories, VisibleWrites visible, long baseWriteId) {

@@ -14,8 +14,8 @@ import org.apache.hadoop.hive.common.ValidWriteIdList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the rows of one file that were deleted, or that belong to writes that the reader does not
- * see, and computes ROW__ID. Used by one thread at a time.
+ * Filters the rows of one file of a transactional table, and computes ROW__ID. It removes deleted
+ * rows and rows of writes that are invisible to the reader. Used by one thread at a time.
  */
 public final class VisibleRows implements BatchFilter {
   private static final long[] NO_ROWS = {};

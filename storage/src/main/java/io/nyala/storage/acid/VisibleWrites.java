@@ -32,7 +32,7 @@ public record VisibleWrites(ValidTxnList transactions, ValidWriteIdList writes) 
     return writes.getHighWatermark() - writeId > invalid;
   }
 
-  /** Returns these writes without those that have a higher id than the given one. */
+  /** Returns a copy in which all writes with an id above {@code writeId} are invisible. */
   public VisibleWrites upTo(long writeId) {
     if (writes.getHighWatermark() <= writeId) {
       return this;

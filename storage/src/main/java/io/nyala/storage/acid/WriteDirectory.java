@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a directory that holds the rows, or the keys of deleted rows, of one or more writes.
+ * The parsed name of a base, delta or delete delta directory of a transactional table.
  *
  * @param first the smallest write id of the content; 0 for a base, which replaces everything before
  *     it
  * @param last the greatest write id of the content; {@code Long.MIN_VALUE} for a base that merges
  *     only files from before the table's first transaction
  * @param statement number of the statement within the transaction; -1 if the name has none
- * @param compaction the transaction that made the directory by merging others; 0 if the name has
- *     none. The directory is visible only if that transaction is committed
+ * @param compaction the transaction id of the compaction that created the directory; 0 if the name
+ *     has none. The directory is visible only if that transaction is committed
  */
 public record WriteDirectory(
     String name, Kind kind, long first, long last, int statement, long compaction) {
@@ -31,7 +31,7 @@ public record WriteDirectory(
   /** Hive pads the numbers with zeros, but they may be longer than the padding. */
   private static final Pattern BASE = Pattern.compile("base_(-?\\d{1,19})(?:_v(\\d{1,18}))?");
 
-  /** The beginnings of all names that Hive gives to directories of writes. */
+  /** Matches any name that starts like a base, delta or delete delta directory. */
   private static final Pattern WRITE_NAME_PREFIX =
       Pattern.compile("(?:base|delta|delete_delta)_-?\\d.*");
 
@@ -39,10 +39,11 @@ public record WriteDirectory(
       Pattern.compile("(delete_)?delta_(\\d{1,18})_(\\d{1,18})(?:_(\\d{1,9}))?(?:_v(\\d{1,18}))?");
 
   /**
-   * Reads a directory's name. Returns null if the directory holds no writes.
+   * Parses a directory name. Returns null if it is not a base, delta or delete delta.
    *
-   * @throws NyalaException NOT_SUPPORTED for names of writes in an unknown form, because treating
-   *     the directory as data from before the table's first transaction would return wrong rows
+   * @throws NyalaException NOT_SUPPORTED if the name starts like one of these but has an unknown
+   *     format. Treating the directory as data from before the table's first transaction would
+   *     return wrong rows
    */
   static @Nullable WriteDirectory of(String name) {
     Matcher base = BASE.matcher(name);
@@ -72,7 +73,7 @@ public record WriteDirectory(
     return digits == null ? 0 : Long.parseLong(digits);
   }
 
-  /** Returns whether both directories have the content of the same writes. */
+  /** Returns whether both directories cover the same range of write ids. */
   boolean hasRangeOf(WriteDirectory other) {
     return first == other.first && last == other.last;
   }

@@ -41,7 +41,7 @@ public final class WriteNames {
     return "delete_" + delta(writeId, statement);
   }
 
-  /** Returns the name of a file with row keys. */
+  /** Returns the name of a bucket's data file in a full ACID table. */
   public static String bucketFile(int bucket) {
     return String.format(Locale.ROOT, "bucket_%05d", bucket);
   }

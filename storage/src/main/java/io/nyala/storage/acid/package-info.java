@@ -1,5 +1,6 @@
 /**
- * The transactional tables of Hive: which of their directories, files and rows one reader sees.
+ * Determines which directories, files and rows of a Hive transactional (ACID) table are visible to
+ * a reader.
  *
  * <p>Each write of such a table has a write id and a directory of its own, and no file is ever
  * changed. A DELETE writes the keys of the deleted rows into a "delete delta" directory.

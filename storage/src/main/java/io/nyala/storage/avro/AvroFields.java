@@ -8,30 +8,37 @@ import java.util.List;
 import org.apache.avro.Schema;
 
 /**
- * Lists the fields of an Avro schema with the ids that Iceberg records as properties, see appendix
- * A of its specification. Iceberg stores a map whose keys are not strings as a list of records.
+ * Lists the fields of an Avro schema together with their Iceberg field ids. Iceberg stores the ids
+ * as field properties (appendix A of its specification). It stores a map with non-string keys as a
+ * list of records.
  */
 final class AvroFields {
-  /** The fields of each record. A schema may use a record several times, and within itself. */
-  private final IdentityHashMap<Schema, List<FileField>> records = new IdentityHashMap<>();
+  /**
+   * Caches the fields of each record schema. A schema can use a record several times, also
+   * recursively.
+   */
+  private final IdentityHashMap<Schema, List<FileField>> fieldsByRecord = new IdentityHashMap<>();
 
   private AvroFields() {}
 
   static List<FileField> of(Schema schema) {
-    return new AvroFields().field("", FileField.NO_ID, schema).children();
+    return new AvroFields().toFileField("", FileField.NO_ID, schema).children();
   }
 
-  private FileField field(String name, int id, Schema schema) {
+  private FileField toFileField(String name, int id, Schema schema) {
     Schema type = withoutNull(schema);
     return switch (type.getType()) {
       case RECORD -> new FileField(name, id, Shape.STRUCT, fields(type));
-      case ARRAY -> new FileField(name, id, Shape.LIST, List.of(part(type.getElementType())));
+      case ARRAY ->
+          new FileField(name, id, Shape.LIST, List.of(unnamedField(type.getElementType())));
       case MAP ->
           new FileField(
               name,
               id,
               Shape.MAP,
-              List.of(part(Schema.create(Schema.Type.STRING)), part(type.getValueType())));
+              List.of(
+                  unnamedField(Schema.create(Schema.Type.STRING)),
+                  unnamedField(type.getValueType())));
       default -> new FileField(name, id, Shape.VALUE, List.of());
     };
   }
@@ -40,21 +47,21 @@ final class AvroFields {
    * Returns the field for an array element, a map key or a map value. These are matched by
    * position, so their ids do not matter.
    */
-  private FileField part(Schema schema) {
-    return field("", FileField.NO_ID, schema);
+  private FileField unnamedField(Schema schema) {
+    return toFileField("", FileField.NO_ID, schema);
   }
 
   private List<FileField> fields(Schema record) {
-    List<FileField> cachedFields = records.putIfAbsent(record, List.of());
+    List<FileField> cachedFields = fieldsByRecord.putIfAbsent(record, List.of());
     if (cachedFields != null) {
       return cachedFields;
     }
     List<FileField> fields = new ArrayList<>();
     for (Schema.Field field : record.getFields()) {
       int id = field.getObjectProp("field-id") instanceof Number n ? n.intValue() : FileField.NO_ID;
-      fields.add(field(field.name(), id, field.schema()));
+      fields.add(toFileField(field.name(), id, field.schema()));
     }
-    records.put(record, List.copyOf(fields));
+    fieldsByRecord.put(record, List.copyOf(fields));
     return fields;
   }
 

@@ -28,28 +28,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes an Avro container file. Rows are encoded here; the Avro library writes the header and
- * compresses the blocks. The metadata is that of a Hive 4.0.1 that runs in UTC.
+ * Writes an Avro container file. This class encodes the rows. The Avro library writes the header
+ * and compresses the blocks. The file gets the same metadata as Hive 4.0.1 writes when its time
+ * zone is UTC.
  */
 public final class AvroFileWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(AvroFileWriter.class);
 
-  /** The library holds a block, its compressed copy, and the buffers of its encoders. */
+  /**
+   * Estimated heap bytes of the Avro library: one block, its compressed copy, and the encoder
+   * buffers.
+   */
   private static final int LIBRARY_BYTES = 3 * DataFileConstants.DEFAULT_SYNC_INTERVAL;
 
   private final FSDataOutputStream file;
-  private final DataFileWriter<Object> blocks = new DataFileWriter<>(new GenericDatumWriter<>());
-  private final FileBytes row = new FileBytes();
-  private final ValueEncoder[] fields;
+  private final DataFileWriter<Object> containerWriter =
+      new DataFileWriter<>(new GenericDatumWriter<>());
+  private final FileBytes encodedRow = new FileBytes();
+  private final ValueEncoder[] fieldEncoders;
 
-  /** The column of each field; -1 for the field of a partition column, which is written as NULL. */
+  /**
+   * For each field of the Avro schema, the index of the input column that supplies its values. The
+   * index is -1 if the field is a partition column; such a field is written as NULL.
+   */
   private final int[] columnOfField;
 
-  private ByteBuffer rowBuffer = ByteBuffer.wrap(row.array());
+  private ByteBuffer rowBuffer = ByteBuffer.wrap(encodedRow.array());
   private long rows;
 
   /**
-   * @param icebergSchema null unless the file belongs to an Iceberg table
+   * Creates the file and writes its header.
+   *
+   * @param icebergSchema the schema for a file of an Iceberg table; null for a Hive table
    */
   private AvroFileWriter(
       FileSystem fileSystem, WriteSpec write, Path path, @Nullable Schema icebergSchema)
@@ -60,24 +70,28 @@ public final class AvroFileWriter implements FileWriter {
     Schema schema =
         isIceberg ? icebergSchema : WrittenSchema.of(write.table(), write.columns(), properties);
     List<String> names = write.columns().stream().map(Column::name).toList();
-    this.fields = new ValueEncoder[schema.getFields().size()];
-    this.columnOfField = new int[fields.length];
+    this.fieldEncoders = new ValueEncoder[schema.getFields().size()];
+    this.columnOfField = new int[fieldEncoders.length];
     for (Schema.Field field : schema.getFields()) {
       int column = isIceberg ? field.pos() : names.indexOf(field.name().toLowerCase(Locale.ROOT));
       Column source =
           column >= 0 ? write.columns().get(column) : partitionField(write, schema, field);
       columnOfField[field.pos()] = column;
-      fields[field.pos()] =
+      fieldEncoders[field.pos()] =
           new ValueEncoder(
-              write.table() + "." + source.name(), field.schema(), source.type(), row, isIceberg);
+              write.table() + "." + source.name(),
+              field.schema(),
+              source.type(),
+              encodedRow,
+              isIceberg);
     }
-    blocks.setCodec(codec(properties));
-    blocks.setMeta(AvroReader.WRITER_ZONE, "UTC");
-    blocks.setMeta(AvroReader.WRITER_PROLEPTIC, Boolean.toString(isIceberg));
-    blocks.setMeta("writer.zone.conversion.legacy", "false");
+    containerWriter.setCodec(codec(properties));
+    containerWriter.setMeta(AvroReader.WRITER_ZONE, "UTC");
+    containerWriter.setMeta(AvroReader.WRITER_PROLEPTIC, Boolean.toString(isIceberg));
+    containerWriter.setMeta("writer.zone.conversion.legacy", "false");
     this.file = fileSystem.create(path, false);
     try {
-      blocks.create(schema, file);
+      containerWriter.create(schema, file);
     } catch (IOException | RuntimeException e) {
       abandon();
       throw e;
@@ -87,7 +101,8 @@ public final class AvroFileWriter implements FileWriter {
   /**
    * Creates a file.
    *
-   * @throws NyalaException NOT_SUPPORTED naming the column or property that prevents writing
+   * @throws NyalaException NOT_SUPPORTED if a column or a table property is not supported for
+   *     writing
    */
   public static AvroFileWriter create(FileSystem fileSystem, WriteSpec write, Path path)
       throws IOException {
@@ -97,7 +112,8 @@ public final class AvroFileWriter implements FileWriter {
   /**
    * Creates a file of an Iceberg table.
    *
-   * @param schema has a field for each column of {@code write}, in the same order
+   * @param schema the Avro schema, with one field for each column of {@code write}, in the same
+   *     order
    */
   public static AvroFileWriter createForIceberg(
       FileSystem fileSystem, WriteSpec write, Path path, Schema schema) throws IOException {
@@ -148,31 +164,31 @@ public final class AvroFileWriter implements FileWriter {
   @Override
   public void write(RowColumn[] columns, int[] rowNumbers, int count) throws IOException {
     for (int i = 0; i < count; i++) {
-      row.reset();
-      for (int field = 0; field < fields.length; field++) {
+      encodedRow.reset();
+      for (int field = 0; field < fieldEncoders.length; field++) {
         if (columnOfField[field] < 0) {
-          fields[field].writeNull();
+          fieldEncoders[field].writeNull();
         } else {
           RowColumn column = columns[columnOfField[field]];
-          fields[field].write(column.values(), column.position(rowNumbers[i]));
+          fieldEncoders[field].write(column.values(), column.position(rowNumbers[i]));
         }
       }
-      if (rowBuffer.capacity() != row.array().length) {
-        rowBuffer = ByteBuffer.wrap(row.array());
+      if (rowBuffer.capacity() != encodedRow.array().length) {
+        rowBuffer = ByteBuffer.wrap(encodedRow.array());
       }
-      blocks.appendEncoded(rowBuffer.clear().limit(row.size()));
+      containerWriter.appendEncoded(rowBuffer.clear().limit(encodedRow.size()));
     }
     rows += count;
   }
 
   @Override
   public long bufferBytes() {
-    return LIBRARY_BYTES + 2L * row.array().length;
+    return LIBRARY_BYTES + 2L * encodedRow.array().length;
   }
 
   @Override
   public void flush() throws IOException {
-    blocks.flush();
+    containerWriter.flush();
   }
 
   @Override
@@ -187,7 +203,7 @@ public final class AvroFileWriter implements FileWriter {
 
   @Override
   public long finish() throws IOException {
-    blocks.flush();
+    containerWriter.flush();
     long length = file.getPos();
     file.hsync();
     file.close();
@@ -199,7 +215,7 @@ public final class AvroFileWriter implements FileWriter {
     try {
       file.close();
     } catch (IOException e) {
-      // harmless: the file is deleted together with its directory
+      // The failure can be ignored, because the caller deletes abandoned files.
       LOG.debug("Closing a staging file failed", e);
     }
   }

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class AvroReader implements FileReader {
   static final String WRITER_ZONE = "writer.time.zone";
   static final String WRITER_PROLEPTIC = "writer.proleptic";
-  private static final int BYTES_PER_VALUE = 16; // an estimate for the memory account
+  // Average size that bufferBytes() assumes for a decoded value.
+  private static final int BYTES_PER_VALUE = 16;
 
   private final Split split;
   private final AvroBlocks file;
@@ -57,7 +58,7 @@ public final class AvroReader implements FileReader {
    * Opens a file.
    *
    * @throws NyalaException NOT_SUPPORTED for columns that cannot be converted, CORRUPT_FILE if the
-   *     file is no Avro file
+   *     file is not an Avro file
    */
   public static AvroReader open(FileSystem fileSystem, ScanSpec scan, Split split, int batchSize)
       throws IOException {
@@ -83,7 +84,7 @@ public final class AvroReader implements FileReader {
     }
   }
 
-  /** Returns the file's own columns. */
+  /** Returns the columns of the schema that is stored in the file. */
   public static List<FileField> fields(FileSystem fileSystem, Split split) throws IOException {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()));
         AvroBlocks file =
@@ -110,8 +111,9 @@ public final class AvroReader implements FileReader {
   }
 
   /**
-   * Checks that the columns can be converted. If that depends on the branches of unions, the
-   * decoder checks each value.
+   * Checks that each column can be converted from its type in the file to its type in the table. If
+   * only some branches of a union can be converted, the check is deferred: the decoder then checks
+   * the branch of each value.
    */
   private static void requireReadable(
       Schema schema, List<ScanColumn> columns, Split split, RowDecoder rows) {
@@ -164,8 +166,8 @@ public final class AvroReader implements FileReader {
   }
 
   /**
-   * Returns the clock of the writer's time zone, or null if no conversion is needed. Hive converts
-   * timestamps from this zone to instants when it writes them.
+   * Returns a converter for the writer's time zone, or null if the zone is UTC or not recorded.
+   * Hive writes a timestamp as an instant, by interpreting it in this zone.
    */
   private static @Nullable ZoneClock writerZoneClock(@Nullable String name) {
     if (name == null) {
@@ -186,7 +188,7 @@ public final class AvroReader implements FileReader {
         cause);
   }
 
-  /** Gives the Avro library access to an open file. */
+  /** Adapts an open Hadoop stream to the input interface of the Avro library. */
   private record Input(FSDataInputStream stream, long length) implements SeekableInput {
     @Override
     public void seek(long position) throws IOException {
@@ -231,7 +233,7 @@ public final class AvroReader implements FileReader {
     try {
       return Math.max(0, file.tell() - split.start());
     } catch (IOException e) {
-      return 0; // at the end of the file
+      return 0; // The position can be unavailable at the end of the file.
     }
   }
 

@@ -11,96 +11,101 @@ import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Determines which types of a file can be read as the type of a table's column. */
+/** Determines whether a type in an Avro file can be read as the SQL type of a table column. */
 final class AvroTypes {
   private static final String DATE = "date";
 
   private AvroTypes() {}
 
-  /** Returns whether every value of a schema can be read as a value of the type or as NULL. */
-  static boolean isConvertible(Schema stored, DataType wanted) {
-    return isConvertible(stored, wanted, true);
+  /** Returns whether every value of the Avro schema can be converted to the SQL type or to NULL. */
+  static boolean isConvertible(Schema fileSchema, DataType sqlType) {
+    return isConvertible(fileSchema, sqlType, true);
   }
 
   /**
-   * Returns whether a schema can be read as the type, provided that the data use only suitable
-   * branches of its unions. Avro resolves a union by the branch that each value has, see "Schema
-   * Resolution" in its specification.
+   * Returns whether the Avro schema can be read as the SQL type if each union value uses a
+   * convertible branch. One convertible branch is enough, because Avro resolves unions value by
+   * value ("Schema Resolution" in its specification).
    */
-  static boolean isConvertibleInSomeBranches(Schema stored, DataType wanted) {
-    return isConvertible(stored, wanted, false);
+  static boolean isConvertibleInSomeBranches(Schema fileSchema, DataType sqlType) {
+    return isConvertible(fileSchema, sqlType, false);
   }
 
-  private static boolean isConvertible(Schema stored, DataType wanted, boolean allBranches) {
-    return switch (stored.getType()) {
+  private static boolean isConvertible(Schema fileSchema, DataType sqlType, boolean allBranches) {
+    return switch (fileSchema.getType()) {
       case UNION -> {
-        if (wanted instanceof UnionType union) {
-          yield isUnionConvertible(stored, union, allBranches);
+        if (sqlType instanceof UnionType union) {
+          yield isUnionConvertible(fileSchema, union, allBranches);
         }
-        Predicate<Schema> fits = branch -> isConvertible(branch, wanted, allBranches);
+        Predicate<Schema> fits = branch -> isConvertible(branch, sqlType, allBranches);
         yield allBranches
-            ? stored.getTypes().stream().allMatch(fits)
-            : stored.getTypes().stream().anyMatch(fits);
+            ? fileSchema.getTypes().stream().allMatch(fits)
+            : fileSchema.getTypes().stream().anyMatch(fits);
       }
       case NULL -> true;
-      case BOOLEAN -> wanted.kind() == TypeKind.BOOLEAN || wanted.isCharacter();
-      case INT, LONG -> isNumberConvertible(stored, wanted);
+      case BOOLEAN -> sqlType.kind() == TypeKind.BOOLEAN || sqlType.isCharacter();
+      case INT, LONG -> isNumberConvertible(fileSchema, sqlType);
       case FLOAT, DOUBLE ->
-          wanted.kind() == TypeKind.DOUBLE
-              || wanted.kind() == TypeKind.FLOAT && stored.getType() == Schema.Type.FLOAT;
-      case STRING -> wanted.isCharacter() || wanted.kind() == TypeKind.BINARY;
-      case ENUM -> wanted.isCharacter();
+          sqlType.kind() == TypeKind.DOUBLE
+              || sqlType.kind() == TypeKind.FLOAT && fileSchema.getType() == Schema.Type.FLOAT;
+      case STRING -> sqlType.isCharacter() || sqlType.kind() == TypeKind.BINARY;
+      case ENUM -> sqlType.isCharacter();
       case BYTES, FIXED ->
-          wanted.kind() == TypeKind.BINARY
-              || (stored.getLogicalType() instanceof LogicalTypes.Decimal
-                  ? wanted.kind() == TypeKind.DECIMAL
-                  : wanted.isCharacter());
+          sqlType.kind() == TypeKind.BINARY
+              || (fileSchema.getLogicalType() instanceof LogicalTypes.Decimal
+                  ? sqlType.kind() == TypeKind.DECIMAL
+                  : sqlType.isCharacter());
       case ARRAY ->
-          wanted.kind() == TypeKind.ARRAY
-              && isConvertible(stored.getElementType(), wanted.children().get(0), allBranches);
+          sqlType.kind() == TypeKind.ARRAY
+              && isConvertible(fileSchema.getElementType(), sqlType.children().get(0), allBranches);
       case MAP ->
-          wanted.kind() == TypeKind.MAP
-              && wanted.children().get(0).isCharacter()
-              && isConvertible(stored.getValueType(), wanted.children().get(1), allBranches);
+          sqlType.kind() == TypeKind.MAP
+              && sqlType.children().get(0).isCharacter()
+              && isConvertible(fileSchema.getValueType(), sqlType.children().get(1), allBranches);
       case RECORD ->
-          wanted instanceof StructType struct && isRecordConvertible(stored, struct, allBranches);
+          sqlType instanceof StructType struct
+              && isRecordConvertible(fileSchema, struct, allBranches);
     };
   }
 
   /**
-   * Returns whether a schema can be read as a UNIONTYPE. The members are the branches without NULL,
-   * in order.
+   * Returns whether a schema can be read as a UNIONTYPE. The branches other than NULL must match
+   * the members of the UNIONTYPE, in order.
    */
-  private static boolean isUnionConvertible(Schema stored, UnionType wanted, boolean allBranches) {
+  private static boolean isUnionConvertible(
+      Schema fileSchema, UnionType sqlType, boolean allBranches) {
     List<Schema> branches =
-        stored.getTypes().stream().filter(branch -> branch.getType() != Schema.Type.NULL).toList();
-    boolean fits = branches.size() == wanted.members().size();
+        fileSchema.getTypes().stream()
+            .filter(branch -> branch.getType() != Schema.Type.NULL)
+            .toList();
+    boolean fits = branches.size() == sqlType.members().size();
     for (int i = 0; fits && i < branches.size(); i++) {
-      fits = isConvertible(branches.get(i), wanted.members().get(i), allBranches);
+      fits = isConvertible(branches.get(i), sqlType.members().get(i), allBranches);
     }
     return fits;
   }
 
   /**
-   * Returns whether a number can be read as the type. Like Hive, reads numbers of every logical
-   * type as plain numbers. Numbers without a logical type can also be read as days or milliseconds,
-   * because Debezium and Kafka Connect write them so.
+   * Returns whether an Avro int or long can be read as the SQL type. As in Hive, a numeric column
+   * ignores the logical type. A number without a logical type can also be read as a DATE (days) or
+   * a TIMESTAMP (milliseconds), because Debezium and Kafka Connect write these types as plain
+   * numbers.
    */
-  private static boolean isNumberConvertible(Schema stored, DataType wanted) {
-    String logical = stored.getProp(LogicalType.LOGICAL_TYPE_PROP);
+  private static boolean isNumberConvertible(Schema fileSchema, DataType sqlType) {
+    String logical = fileSchema.getProp(LogicalType.LOGICAL_TYPE_PROP);
     boolean date = DATE.equals(logical);
-    return switch (wanted.kind()) {
-      case DATE -> date || logical == null && stored.getType() == Schema.Type.INT;
+    return switch (sqlType.kind()) {
+      case DATE -> date || logical == null && fileSchema.getType() == Schema.Type.INT;
       case TIMESTAMP -> !date;
       case DECIMAL -> false;
-      default -> wanted.isNumeric();
+      default -> sqlType.isNumeric();
     };
   }
 
   private static boolean isRecordConvertible(
-      Schema stored, StructType wanted, boolean allBranches) {
-    for (StructType.Field field : wanted.fields()) {
-      Schema.Field found = findField(stored, field.name());
+      Schema fileSchema, StructType sqlType, boolean allBranches) {
+    for (StructType.Field field : sqlType.fields()) {
+      Schema.Field found = findField(fileSchema, field.name());
       if (found != null && !isConvertible(found.schema(), field.type(), allBranches)) {
         return false;
       }
@@ -119,8 +124,8 @@ final class AvroTypes {
   }
 
   /**
-   * Returns how many units of a time are in a second. The unit is milliseconds unless the logical
-   * type says otherwise.
+   * Returns the resolution of an Avro timestamp in units per second. The unit is milliseconds,
+   * unless the logical type specifies microseconds or nanoseconds.
    */
   static long unitsPerSecond(Schema number) {
     String logical = number.getProp(LogicalType.LOGICAL_TYPE_PROP);
@@ -130,7 +135,7 @@ final class AvroTypes {
     return logical != null && logical.endsWith("-nanos") ? 1_000_000_000L : 1_000L;
   }
 
-  /** Returns whether a time is a local time and not an instant. */
+  /** Returns whether an Avro timestamp is a local date and time rather than an instant. */
   static boolean isLocal(Schema number) {
     String logical = number.getProp(LogicalType.LOGICAL_TYPE_PROP);
     return logical != null && logical.startsWith("local-");

@@ -20,11 +20,12 @@ import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default values of the table's own schema ({@code avro.schema.literal}), for fields that a
- * file does not have and for symbols of enums that the table does not have. Immutable.
+ * Provides the default values that the table's Avro schema ({@code avro.schema.literal}) declares.
+ * A field default is used if a file lacks the field. An enum default is used if a file contains a
+ * symbol that the table's enum lacks. Immutable.
  */
 final class Defaults {
-  /** The schema's records, by the SQL type as which they are read. */
+  /** The records of the table's schema, keyed by the corresponding SQL struct type. */
   private final IdentityHashMap<StructType, Schema> records = new IdentityHashMap<>();
 
   /** The schema's enums, by their full names and aliases. */
@@ -62,7 +63,7 @@ final class Defaults {
             schema.getTypes().stream().filter(branch -> !branch.isNullable()).toList();
         boolean hasMembers = type instanceof DataType.UnionType && parts.size() > branches.size();
         for (int i = 0; i < branches.size(); i++) {
-          // The first part of a UNIONTYPE is its tag.
+          // Child 0 of a UNIONTYPE is its tag, so the members start at index 1.
           collectRecords(hasMembers ? parts.get(i + 1) : type, branches.get(i));
         }
       }
@@ -95,8 +96,9 @@ final class Defaults {
   }
 
   /**
-   * Returns the texts for the symbols of a file's enum. A symbol that the table's enum lacks
-   * becomes that enum's default if it has one, see "Schema Resolution" in Avro's specification.
+   * Returns the UTF-8 string for each symbol of an enum in the file. A symbol that the table's enum
+   * lacks becomes that enum's default if it has one, see "Schema Resolution" in Avro's
+   * specification.
    */
   byte[][] symbolsOf(Schema stored) {
     Schema wanted = enums.getOrDefault(stored.getFullName(), stored);
@@ -108,8 +110,8 @@ final class Defaults {
   }
 
   /**
-   * Returns the default value of a field. Null if the field has no default, or one that its type
-   * cannot hold.
+   * Returns the default value of a field. Returns null if there is no default, if the default is
+   * NULL, or if it cannot be converted to the field's SQL type.
    */
   @Nullable Value of(StructType record, StructType.Field wanted) {
     Schema schema = records.get(record);

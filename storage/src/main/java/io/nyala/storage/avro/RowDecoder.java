@@ -41,13 +41,13 @@ import org.jspecify.annotations.Nullable;
  * type cannot hold becomes NULL. Not thread-safe.
  */
 final class RowDecoder implements DatumReader<Object> {
-  private static final Object ROW = new Object();
+  private static final Object ROW_PLACEHOLDER = new Object();
 
-  /** Size in bytes at which a batch gets no more rows. */
+  /** A batch is full once its values exceed this number of bytes. */
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
   private final List<ScanColumn> columns;
-  private final StructType row;
+  private final StructType rowType;
   private final Defaults defaults;
   private FlatVectorBuilder[] builders = new FlatVectorBuilder[0];
   private int rows;
@@ -56,13 +56,19 @@ final class RowDecoder implements DatumReader<Object> {
   private @Nullable ZoneClock zone;
   private @Nullable LegacyLocalTime legacyClock;
 
-  /** How records are decoded. The branches of a union can be several records for one SQL type. */
-  private final Resolutions<FieldMapping> fields;
+  /**
+   * Caches the field mapping for each pair of Avro record and SQL struct type. One struct type can
+   * have several records, because the branches of a union can be different records.
+   */
+  private final Resolutions<FieldMapping> fieldMappings;
 
   private final Resolutions<Boolean> readableBranches =
       new Resolutions<>(AvroTypes::isConvertibleInSomeBranches);
 
-  /** Makes the error for a column; null if all branches of all unions can be read. */
+  /**
+   * Creates the error for a column that contains a value of an inconvertible union branch. Null if
+   * every branch can be converted.
+   */
   private @Nullable Function<ScanColumn, NyalaException> branchError;
 
   private int currentColumn;
@@ -73,7 +79,7 @@ final class RowDecoder implements DatumReader<Object> {
   private final DecimalHalves halves = new DecimalHalves();
   private final long[] high = new long[1];
   private final long[] low = new long[1];
-  private final Int128 wide = new Int128();
+  private final Int128 wideDecimal = new Int128();
   private final TimestampHolder time = new TimestampHolder();
   private Utf8 text = new Utf8();
   private @Nullable ByteBuffer bytes;
@@ -85,24 +91,30 @@ final class RowDecoder implements DatumReader<Object> {
    */
   RowDecoder(List<ScanColumn> columns, @Nullable String tableSchema) {
     this.columns = columns;
-    this.row =
+    this.rowType =
         new StructType(
             columns.stream()
                 .map(column -> new StructType.Field(column.name(), column.type()))
                 .toList());
-    this.defaults = new Defaults(row, tableSchema);
-    this.fields =
+    this.defaults = new Defaults(rowType, tableSchema);
+    this.fieldMappings =
         new Resolutions<>((stored, type) -> FieldMapping.of(stored, (StructType) type, defaults));
   }
 
-  /** Makes the decoder throw an error at a value whose branch of a union cannot be converted. */
+  /**
+   * Enables a check of each union value. The decoder throws the given error if the value's branch
+   * cannot be converted to the column's type.
+   */
   void checkBranches(Function<ScanColumn, NyalaException> error) {
     branchError = error;
   }
 
-  /** Caches a result for each pair of a file's schema and an SQL type, by their identity. */
+  /**
+   * Caches a computed result for each pair of Avro schema and SQL type. Keys are compared by
+   * identity.
+   */
   private static final class Resolutions<T> {
-    private final IdentityHashMap<DataType, IdentityHashMap<Schema, T>> known =
+    private final IdentityHashMap<DataType, IdentityHashMap<Schema, T>> cached =
         new IdentityHashMap<>();
     private final BiFunction<Schema, DataType, T> resolver;
 
@@ -112,7 +124,7 @@ final class RowDecoder implements DatumReader<Object> {
 
     T of(Schema stored, DataType type) {
       IdentityHashMap<Schema, T> ofType =
-          known.computeIfAbsent(type, unused -> new IdentityHashMap<>());
+          cached.computeIfAbsent(type, unused -> new IdentityHashMap<>());
       T result = ofType.get(stored);
       if (result == null) {
         result = resolver.apply(stored, type);
@@ -123,17 +135,18 @@ final class RowDecoder implements DatumReader<Object> {
   }
 
   /**
-   * Sets the clock and the calendar of the file's writer.
+   * Sets the time zone and the calendar with which the file was written.
    *
    * @param writerZone the writer's time zone; null if timestamps need no conversion
    * @param hybrid whether dates before 1582 are in the Julian calendar
-   * @param old the clock with which Spark wrote instants; null for other files
+   * @param legacyConverter converts the timestamps that Spark wrote in the Julian calendar; null
+   *     for other files
    */
   void setWriterTimeRules(
-      @Nullable ZoneClock writerZone, boolean hybrid, @Nullable LegacyLocalTime old) {
+      @Nullable ZoneClock writerZone, boolean hybrid, @Nullable LegacyLocalTime legacyConverter) {
     zone = writerZone;
     hybridCalendar = hybrid;
-    legacyClock = old;
+    legacyClock = legacyConverter;
   }
 
   @Override
@@ -172,14 +185,14 @@ final class RowDecoder implements DatumReader<Object> {
     for (FlatVectorBuilder builder : builders) {
       builder.add();
     }
-    decodeRecord(schema, row, builders, rows++, in);
-    return ROW;
+    decodeRecord(schema, rowType, builders, rows++, in);
+    return ROW_PLACEHOLDER;
   }
 
   private void decodeRecord(
       Schema stored, StructType type, FlatVectorBuilder[] targets, int position, Decoder in)
       throws IOException {
-    FieldMapping plan = fields.of(stored, type);
+    FieldMapping plan = fieldMappings.of(stored, type);
     boolean isRow = targets == builders;
     for (int i = 0; i < plan.targetFields.length; i++) {
       Schema field = stored.getFields().get(i).schema();
@@ -204,17 +217,17 @@ final class RowDecoder implements DatumReader<Object> {
   }
 
   /**
-   * How the fields of a record in the file become those of an SQL type.
+   * Maps the fields of an Avro record in the file to the fields of an SQL struct type.
    *
-   * @param targetFields for each field of the record, the number of the type's field, or -1 to skip
+   * @param targetFields for each field of the record, the index of the struct field, or -1 to skip
    *     it
-   * @param missing fields of the type that the record does not have
+   * @param missing indexes of the struct fields that the record does not have
    * @param defaults default values of the missing fields; null for NULL
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record FieldMapping(
       int[] targetFields, int[] missing, List<Defaults.@Nullable Value> defaults) {
-    static FieldMapping of(Schema stored, StructType type, Defaults known) {
+    static FieldMapping of(Schema stored, StructType type, Defaults tableDefaults) {
       int[] wanted = new int[stored.getFields().size()];
       Arrays.fill(wanted, -1);
       IntStream.Builder missing = IntStream.builder();
@@ -223,7 +236,7 @@ final class RowDecoder implements DatumReader<Object> {
         Schema.Field field = AvroTypes.findField(stored, type.fields().get(i).name());
         if (field == null) {
           missing.add(i);
-          values.add(known.of(type, type.fields().get(i)));
+          values.add(tableDefaults.of(type, type.fields().get(i)));
         } else {
           wanted[field.pos()] = i;
         }
@@ -296,15 +309,18 @@ final class RowDecoder implements DatumReader<Object> {
   }
 
   private byte[][] symbolsOf(Schema stored) {
-    byte[][] known = symbols.get(stored);
-    if (known == null) {
-      known = defaults.symbolsOf(stored);
-      symbols.put(stored, known);
+    byte[][] cached = symbols.get(stored);
+    if (cached == null) {
+      cached = defaults.symbolsOf(stored);
+      symbols.put(stored, cached);
     }
-    return known;
+    return cached;
   }
 
-  /** Decodes a value of UNIONTYPE. Its members are the branches without NULL. */
+  /**
+   * Decodes a UNIONTYPE value. The members of the UNIONTYPE correspond to the branches of the Avro
+   * union other than NULL.
+   */
   private void decodeUnionMember(
       Schema stored, int branch, DataType type, FlatVectorBuilder target, int position, Decoder in)
       throws IOException {
@@ -331,8 +347,9 @@ final class RowDecoder implements DatumReader<Object> {
       case INT -> storeInteger(target, position, value, Integer.MAX_VALUE);
       case FLOAT, DOUBLE -> target.setDouble(position, (double) value);
       case DATE -> {
-        boolean old = hybridCalendar && value < CalendarUtils.SWITCHOVER_DAYS;
-        target.setLong(position, old ? CalendarUtils.convertDateToProleptic((int) value) : value);
+        boolean isJulian = hybridCalendar && value < CalendarUtils.SWITCHOVER_DAYS;
+        target.setLong(
+            position, isJulian ? CalendarUtils.convertDateToProleptic((int) value) : value);
       }
       case TIMESTAMP -> {
         long perSecond = AvroTypes.unitsPerSecond(stored);
@@ -354,9 +371,9 @@ final class RowDecoder implements DatumReader<Object> {
   }
 
   private long toLocalSeconds(Schema stored, long instant) {
-    LegacyLocalTime old = legacyClock;
-    if (old != null) {
-      return old.toInstant(instant);
+    LegacyLocalTime legacyConverter = legacyClock;
+    if (legacyConverter != null) {
+      return legacyConverter.toInstant(instant);
     }
     long second = instant;
     ZoneClock clock = zone;
@@ -400,8 +417,8 @@ final class RowDecoder implements DatumReader<Object> {
       return;
     }
     halves.store(decimal, wanted.scale(), high, low, 0);
-    wide.set(high[0], low[0]);
-    target.set(position, wide);
+    wideDecimal.set(high[0], low[0]);
+    target.set(position, wideDecimal);
   }
 
   private void decodeArray(

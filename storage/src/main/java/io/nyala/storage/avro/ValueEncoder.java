@@ -30,7 +30,7 @@ import org.apache.hadoop.hive.common.type.CalendarUtils;
  * For Iceberg tables it uses the Gregorian calendar, and the time unit of the schema.
  */
 final class ValueEncoder {
-  /** Names the column in error messages. */
+  /** The qualified name of the column, for error messages. */
   private final String columnPath;
 
   private final Schema schema;
@@ -40,13 +40,16 @@ final class ValueEncoder {
   private final boolean isIceberg;
   private final boolean hasNanoseconds;
 
-  /** Encoders of elements, map values, fields, or the branches of a union other than NULL. */
+  /**
+   * The child encoders: for array elements, map entries, record fields, or the non-NULL branches of
+   * a union.
+   */
   private final ValueEncoder[] parts;
 
-  /** For a union, the numbers of the branches that {@link #createPartEncoders} encode. */
+  /** For a union, the index of each non-NULL branch, in the order of {@link #parts}. */
   private final int[] branches;
 
-  /** For a union, the number of the branch NULL; -1 if there is none. */
+  /** For a union, the index of the NULL branch; -1 if there is none. */
   private final int nullBranch;
 
   private final byte[][] symbols;
@@ -54,7 +57,7 @@ final class ValueEncoder {
   /**
    * Creates an encoder.
    *
-   * @param schema must be derived from the type, or the type from it
+   * @param schema the Avro schema of the values; must correspond to {@code type}
    */
   ValueEncoder(String columnPath, Schema schema, DataType type, FileBytes out, boolean isIceberg) {
     this.isIceberg = isIceberg;
@@ -208,7 +211,9 @@ final class ValueEncoder {
         : value;
   }
 
-  /** Writes a number in the zigzag encoding, seven bits in each byte. */
+  /**
+   * Writes a long as Avro encodes it: zigzag-encoded, then as a varint with seven bits per byte.
+   */
   private void writeZigzag(long value) {
     long rest = value << 1 ^ value >> 63;
     while ((rest & ~0x7fL) != 0) {

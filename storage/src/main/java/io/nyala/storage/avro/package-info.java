@@ -1,6 +1,6 @@
 /**
- * Reads and writes Avro container files. The Avro library handles headers and blocks; records are
- * converted to and from vectors here. Read {@link io.nyala.storage.avro.AvroReader} first.
+ * Reads and writes Avro container files. The Avro library handles headers and blocks. This package
+ * converts between records and vectors. Read {@link io.nyala.storage.avro.AvroReader} first.
  */
 @NullMarked
 package io.nyala.storage.avro;

@@ -29,22 +29,25 @@ public final class LegacyLocalTime {
     this.calendar = new GregorianCalendar(TimeZone.getTimeZone(zone));
   }
 
-  /** Returns whether {@link java.time} may show another date or time for an instant. */
+  /**
+   * Returns whether {@link java.util.Date} and {@link java.time} may compute different local times
+   * for an instant.
+   */
   public static boolean mayDiffer(long instant) {
     return instant < CALENDARS_AGREE_FROM;
   }
 
   /**
-   * Returns the local time that {@code java.util.Date} shows, in seconds since 1970-01-01 00:00:00
-   * of the Gregorian calendar.
+   * Converts an instant to local time by the rules of {@code java.util.Date}. Returns that date and
+   * time as seconds since 1970-01-01 00:00:00 in the Gregorian calendar.
    */
   public long toLocal(long instant) {
     return toLegacyLocalTime(instant).toEpochSecond(ZoneOffset.UTC);
   }
 
   /**
-   * Returns the instant at which {@link java.time} shows the local time that {@code java.util.Date}
-   * shows for the given instant.
+   * Converts a legacy instant to a modern one. First computes the local time by the rules of {@code
+   * java.util.Date}, then converts it back to an instant by the rules of {@link java.time}.
    */
   public long toInstant(long instant) {
     return mayDiffer(instant) ? toLegacyLocalTime(instant).atZone(zone).toEpochSecond() : instant;

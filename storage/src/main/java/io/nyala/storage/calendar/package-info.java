@@ -1,6 +1,6 @@
 /**
- * Clocks and calendars that old versions of Hive and Spark used when they wrote times into files,
- * and what these programs record about them in the files. Read {@link
+ * Handles the legacy calendar and time zone rules with which old versions of Hive and Spark wrote
+ * dates and timestamps. Also reads the file metadata that indicates these rules. Read {@link
  * io.nyala.storage.calendar.LegacyLocalTime} first.
  */
 @NullMarked

@@ -1,6 +1,9 @@
 package io.nyala.storage.column;
 
-/** A handle through which a reader can add one column to the cache. Thread-safe. */
+/**
+ * A handle through which a file reader can add one column to the cache of decoded columns.
+ * Thread-safe.
+ */
 public interface ColumnPlace {
   /**
    * Returns whether the whole column should be decoded and passed to {@link #store}. Also records

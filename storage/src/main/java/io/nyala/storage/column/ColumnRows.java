@@ -7,23 +7,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns rows of one column of a stripe or row group, in ascending row order only. Used by one
- * thread at a time; another thread may continue after a safe hand-over.
+ * thread at a time. It can be passed to another thread with proper synchronization.
  */
 public interface ColumnRows {
   /**
    * Decodes rows.
    *
-   * @param from first row; must not be below the end of an earlier call's rows
+   * @param from first row; must come after all rows that earlier calls have read
    */
   Vector read(long from, int count);
 
-  /** Returns whether reading few of many rows is cheaper than reading all of them. */
-  default boolean isSelective() {
+  /**
+   * Returns whether this column supports selective reads, which decode only chosen rows and are
+   * cheaper than decoding all rows.
+   */
+  default boolean supportsSelectiveRead() {
     return false;
   }
 
   /**
-   * Decodes some of the next {@code count} rows. Supported only if {@link #isSelective} is true.
+   * Decodes some of the next {@code count} rows. Supported only if {@link #supportsSelectiveRead}
+   * is true.
    *
    * @param rows ascending positions relative to {@code from}, of which the first {@code
    *     selectedCount} are read
@@ -41,7 +45,7 @@ public interface ColumnRows {
     }
 
     @Override
-    public boolean isSelective() {
+    public boolean supportsSelectiveRead() {
       return true;
     }
 
@@ -52,10 +56,10 @@ public interface ColumnRows {
   }
 
   /**
-   * A column whose first pages are decoded and in memory, while later rows are decoded at each
+   * A column whose first pages have already been decoded. The remaining rows are decoded on
    * request.
    *
-   * @param rows number of rows in these pages; no batch crosses their end
+   * @param rows number of rows in the decoded pages; a read must not cross this boundary
    */
   record PartlyDecoded(PackedColumn pages, long rows, ColumnRows decoder) implements ColumnRows {
     @Override
@@ -64,8 +68,8 @@ public interface ColumnRows {
     }
 
     @Override
-    public boolean isSelective() {
-      return decoder.isSelective();
+    public boolean supportsSelectiveRead() {
+      return decoder.supportsSelectiveRead();
     }
 
     @Override
@@ -77,9 +81,10 @@ public interface ColumnRows {
   }
 
   /**
-   * Decodes the whole column and caches it when its first row is requested, if the column is
-   * requested often enough. Highly compressed strings may be much larger than estimated. Decoding
-   * then stops, because no memory was reserved for the excess, and the column is not cached.
+   * A column that may be added to the cache. On the first read, it checks whether the cache accepts
+   * the column. If so, it decodes the whole column and caches it. Highly compressed strings can
+   * turn out much larger than estimated. In that case it stops early and does not cache the column,
+   * because no memory was reserved for the excess.
    */
   final class CachingColumn implements ColumnRows {
     private static final int MAX_SIZE_TO_ESTIMATE_RATIO = 3;
@@ -138,12 +143,12 @@ public interface ColumnRows {
     }
 
     /**
-     * Returns the decoder's answer, because the decision to cache the column is made only when its
-     * first row is requested.
+     * Delegates to the decoder, because it is not decided whether to cache the column until the
+     * first read.
      */
     @Override
-    public boolean isSelective() {
-      return decoder.isSelective();
+    public boolean supportsSelectiveRead() {
+      return decoder.supportsSelectiveRead();
     }
 
     @Override

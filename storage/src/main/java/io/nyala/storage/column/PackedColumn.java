@@ -39,16 +39,16 @@ public final class PackedColumn {
     this.bytes = sum;
   }
 
-  /** Returns whether columns of a type can be packed. */
+  /** Returns whether columns of a type can be stored as a {@link PackedColumn}. */
   public static boolean isPackable(DataType type) {
     return type.physical() == PhysicalKind.LONG || type.physical() == PhysicalKind.BYTES;
   }
 
   /**
-   * Packs the decoded rows of one page.
+   * Converts the decoded rows of one page to their compact in-memory form.
    *
-   * @param decoded the rows; not lazy, and of a type that can be packed. The page may keep its
-   *     arrays
+   * @param decoded a vector that is not lazy and whose type is {@linkplain #isPackable packable}.
+   *     The page may retain the vector's arrays
    */
   public static PackedPage pack(Vector decoded) {
     if (decoded instanceof LongVector numbers) {
@@ -83,7 +83,7 @@ public final class PackedColumn {
    * Returns the selected rows.
    *
    * @param rows positions relative to {@code from}, all in the same page, of which the first {@code
-   *     wanted} are read
+   *     selectedCount} are read
    */
   public Vector read(long from, int[] rows, int selectedCount) {
     return pageOf(from).read((int) (from % PAGE_ROWS), rows, selectedCount);

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies values at some positions of a vector, so that the other values need not stay in memory.
+ * Copies the values at selected positions of a vector into a new vector, so that the original can
+ * be garbage collected.
  */
 public final class SelectedValues {
   private SelectedValues() {}

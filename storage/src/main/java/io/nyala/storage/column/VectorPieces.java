@@ -28,8 +28,8 @@ public final class VectorPieces {
   /**
    * Returns one vector with all rows.
    *
-   * @param pieces at least one; flat vectors, constants of one value, or strings with a dictionary,
-   *     all of the same kind
+   * @param pieces one or more vectors of the same physical kind. They can be flat vectors,
+   *     dictionary vectors of strings, or constant vectors that all have the same value
    * @throws ArithmeticException if all strings together have more bytes than an array can hold
    */
   public static Vector join(List<Vector> pieces) {
@@ -125,10 +125,10 @@ public final class VectorPieces {
   }
 
   /**
-   * Joins the values of one array of the vectors.
+   * Concatenates the {@code long} arrays of the vectors.
    *
-   * @param first for vectors with two arrays of longs: true for the first array, false for the
-   *     second
+   * @param first for 128-bit decimals, true for the high halves and false for the low halves;
+   *     ignored for other vectors
    */
   private static long[] concatenateLongs(List<FlatVector> pieces, int size, boolean first) {
     long[] values = new long[size];

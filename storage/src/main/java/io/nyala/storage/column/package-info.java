@@ -1,7 +1,7 @@
 /**
- * Decoded columns in a compact form that can stay in memory and from which rows can be read
- * quickly. The package does not know the file formats. {@link
- * io.nyala.storage.hdfs.DecodedColumnCache} decides which columns stay in memory.
+ * Holds decoded columns in a compact form that is suitable for caching and fast to read. The
+ * package is independent of the file formats. {@link io.nyala.storage.hdfs.DecodedColumnCache}
+ * decides which columns stay in memory.
  *
  * <p>Read {@link io.nyala.storage.column.PackedColumn} first, then {@link
  * io.nyala.storage.column.ColumnRows}, the interface through which readers get rows, whether the

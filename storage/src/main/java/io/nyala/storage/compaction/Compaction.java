@@ -46,7 +46,7 @@ final class Compaction {
   private final CompactionServices services;
   private final CompactionQueue queue;
   private final CompactionInfoStruct request;
-  private final TableName name;
+  private final TableName tableName;
   private final MemoryContext memory;
   private final CancellationToken cancellation = new CancellationToken();
   private volatile @Nullable CompactionTransaction transaction;
@@ -55,18 +55,18 @@ final class Compaction {
    * The output that must be deleted if the compaction fails. Null once a commit may have reached
    * the metastore.
    */
-  private @Nullable CompactionOutput uncommitted;
+  private @Nullable CompactionOutput uncommittedOutput;
 
   Compaction(CompactionServices services, CompactionInfoStruct request, MemoryContext memory) {
     this.services = services;
     this.queue = services.queue();
     this.request = request;
-    this.name = new TableName(request.getDbname(), request.getTablename());
+    this.tableName = new TableName(request.getDbname(), request.getTablename());
     this.memory = memory;
   }
 
   /**
-   * Compacts, and records the outcome in the queue.
+   * Runs the compaction and records the outcome in the queue.
    *
    * @throws NyalaException if the outcome could not be recorded
    */
@@ -77,7 +77,7 @@ final class Compaction {
           new CompactionTransaction(services.client(), services.user(), services.coordinator());
       transaction = openTransaction;
       refusal = cancellation.runInterruptibly(() -> compact(openTransaction));
-      uncommitted = null;
+      uncommittedOutput = null;
       openTransaction.commit();
     } catch (RuntimeException | OutOfMemoryError e) {
       fail(e);
@@ -86,30 +86,33 @@ final class Compaction {
       transaction = null;
     }
     if (refusal.isPresent()) {
-      LOG.info("Compaction {} of {} is refused: {}", request.getId(), name, refusal.get());
+      LOG.info("Compaction {} of {} is refused: {}", request.getId(), tableName, refusal.get());
       queue.markRefused(request, refusal.get());
     } else {
       LOG.info(
           "Compaction {} of {} is complete up to write {}",
           request.getId(),
-          name,
+          tableName,
           request.getHighestWriteId());
       queue.markCompacted(request);
     }
   }
 
-  /** Does everything before the commit. Returns the reason if there is nothing to do. */
+  /**
+   * Performs all steps of the compaction except the commit. Returns the reason if the request is
+   * refused; empty if the compaction was carried out.
+   */
   private Optional<String> compact(CompactionTransaction openTransaction) {
     if (request.getType() != CompactionType.MAJOR && request.getType() != CompactionType.MINOR) {
       return Optional.of(
           "Nyala runs only minor and major compactions; submit the request to a pool that Hive's workers serve");
     }
-    openTransaction.lock(name, request.getPartitionname());
-    Table tableBeforeSnapshot = services.catalog().load(name);
-    VisibleWrites committed = openTransaction.writes(name);
+    openTransaction.lock(tableName, request.getPartitionname());
+    Table tableBeforeSnapshot = services.catalog().load(tableName);
+    VisibleWrites committed = openTransaction.writes(tableName);
     // Loads the table again after the list of writes was read, so that its schema includes every
     // column that those writes have stored.
-    Table tableAfterSnapshot = services.catalog().load(name);
+    Table tableAfterSnapshot = services.catalog().load(tableName);
     if (tableBeforeSnapshot == null
         || tableAfterSnapshot == null
         || tableBeforeSnapshot.getId() != tableAfterSnapshot.getId()) {
@@ -149,8 +152,9 @@ final class Compaction {
             memory,
             cancellation);
     boolean major = request.getType() == CompactionType.MAJOR;
-    // The metastore's initiator sends a request without a partition if it does not know which
-    // partitions an aborted write touched. Such a request only needs cleaning.
+    // The initiator (the metastore thread that schedules compactions) sends a request without a
+    // partition if it does not know which partitions an aborted write touched. Such a request only
+    // needs cleaning.
     CompactionPlan plan =
         table.isPartitioned() && !request.isSetPartitionname()
             ? CompactionPlan.cleaning(directory, committed)
@@ -164,7 +168,7 @@ final class Compaction {
     queue.begin(request, openTransaction.id());
     if (plan.action() != Action.CLEAN) {
       CompactionOutput output = new CompactionOutput(context, plan, openTransaction.id());
-      uncommitted = output;
+      uncommittedOutput = output;
       output.write();
       // Verifies that the transaction is still open. If it had ended, the cleaner could have
       // deleted input files before they were listed, and the output would lack rows.
@@ -179,7 +183,7 @@ final class Compaction {
       return Optional.of(MetastoreObjects.whole(table));
     }
     List<Partition> found =
-        services.catalog().partitionsByNames(name, List.of(request.getPartitionname()));
+        services.catalog().partitionsByNames(tableName, List.of(request.getPartitionname()));
     return found.stream()
         .map(partition -> MetastoreObjects.partition(table, partition))
         .filter(partition -> found.size() == 1)
@@ -208,8 +212,8 @@ final class Compaction {
   }
 
   private void fail(Throwable cause) {
-    LOG.warn("Compaction {} of {} failed", request.getId(), name, cause);
-    CompactionOutput output = uncommitted;
+    LOG.warn("Compaction {} of {} failed", request.getId(), tableName, cause);
+    CompactionOutput output = uncommittedOutput;
     CompactionTransaction openTransaction = transaction;
     if (output != null) {
       runCleanupStep("delete its files", output::discard);
@@ -217,8 +221,8 @@ final class Compaction {
     if (openTransaction != null) {
       runCleanupStep("abort its transaction", openTransaction::abort);
     }
-    // Records only the class name of other exceptions, because the message of a library may contain
-    // row values.
+    // Unless the cause is a NyalaException, record only its class name, because a library's message
+    // may contain row values.
     queue.markFailed(
         request,
         cause instanceof NyalaException

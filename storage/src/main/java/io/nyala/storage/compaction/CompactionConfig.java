@@ -8,8 +8,8 @@ import java.util.List;
  * Settings of a coordinator's compaction workers.
  *
  * @param threads number of compactions that run at a time; 0 turns the workers off
- * @param pool the pool of the metastore's queue whose requests the workers take
- * @param pollMillis pause of a worker that has found no request
+ * @param pool the workers take only the requests of this compaction pool from the metastore's queue
+ * @param pollMillis how long an idle worker waits before it checks the queue again
  */
 public record CompactionConfig(int threads, String pool, long pollMillis) {
   private static final ConfigKey<Integer> THREADS =

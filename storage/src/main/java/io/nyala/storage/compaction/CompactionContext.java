@@ -16,7 +16,7 @@ import java.util.Map;
  * The table that one compaction works on, and the compaction's resources.
  *
  * @param storage the format of the partition's files
- * @param hdfs acts as the user who reads and writes the files
+ * @param hdfs accesses HDFS as the user who reads and writes the files
  * @param memory the memory account of this compaction, with its limit
  */
 record CompactionContext(

@@ -33,7 +33,7 @@ final class CompactionOutput {
   private final CompactionPlan plan;
   private final long transaction;
   private final Path staging;
-  private int scratchFiles;
+  private int scratchFileCount;
 
   CompactionOutput(CompactionContext context, CompactionPlan plan, long transaction) {
     this.context = context;
@@ -89,19 +89,19 @@ final class CompactionOutput {
 
   /** Returns a new name for an intermediate file or directory. */
   Path scratchFile() {
-    return new Path(staging, "scratch/" + scratchFiles++);
+    return new Path(staging, "scratch/" + scratchFileCount++);
   }
 
   void deleteScratch() {
-    if (scratchFiles > 0) {
+    if (scratchFileCount > 0) {
       hdfs.delete(new Path(staging, "scratch"));
-      scratchFiles = 0;
+      scratchFileCount = 0;
     }
   }
 
   /**
-   * Returns the staging directory for one kind of output. Hive cannot mistake its name for that of
-   * a write directory when it lists a table recursively.
+   * Returns the staging directory for one kind of output. The name is chosen so that Hive does not
+   * mistake it for a base or delta when it lists a table recursively.
    */
   private Path stagingDirectory(Kind kind) {
     return new Path(staging, kind == Kind.DELETE_DELTA ? "keys" : "rows");

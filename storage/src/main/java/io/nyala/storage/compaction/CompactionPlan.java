@@ -21,7 +21,7 @@ import org.apache.hadoop.hive.common.ValidWriteIdList;
 import org.apache.hadoop.hive.common.ValidWriteIdList.RangeResponse;
 
 /**
- * What one compaction does in the directory of a table or partition.
+ * The actions and inputs of one compaction in the directory of a table or partition.
  *
  * <p>After the compaction, the metastore deletes its records of the aborted writes up to {@link
  * #highestWriteId}. Readers then treat these writes as committed. A plan must therefore leave no
@@ -29,7 +29,7 @@ import org.apache.hadoop.hive.common.ValidWriteIdList.RangeResponse;
  *
  * @param visible the writes that are merged; none of them is open
  * @param inputs the directories that are merged
- * @param originals the merged files that were written before the table became transactional
+ * @param originals the input files that were written before the table became transactional
  */
 record CompactionPlan(
     Action action,
@@ -42,7 +42,7 @@ record CompactionPlan(
     MAJOR,
     /** Merges the deltas, and separately the delete deltas. */
     MINOR,
-    /** Writes nothing, but lets the cleaner delete replaced and aborted directories. */
+    /** Writes nothing, but lets the metastore's cleaner delete replaced and aborted directories. */
     CLEAN,
     NOTHING
   }
@@ -90,8 +90,8 @@ record CompactionPlan(
   }
 
   /**
-   * Plans the removal of aborted writes for which the metastore has no record of the affected
-   * partitions.
+   * Plans a compaction that only cleans up. It is used for aborted writes whose partitions the
+   * metastore does not know.
    */
   static CompactionPlan cleaning(Path directory, VisibleWrites committed) {
     long highest = highestClosedWriteId(committed.writes());
@@ -105,9 +105,9 @@ record CompactionPlan(
   }
 
   /**
-   * Checks that no directory was written by a compaction that is neither committed nor aborted
-   * according to {@code transactions}. If two compactions wrote directories for the same range of
-   * writes, Hive's readers might read both.
+   * Checks that no directory belongs to another compaction that is still open according to {@code
+   * transactions}. If two compactions wrote directories for the same range of writes, Hive's
+   * readers might read both.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -136,9 +136,9 @@ record CompactionPlan(
   }
 
   /**
-   * Lowers the highest write id to compact until no directory contains writes both up to and above
-   * that id. A streaming client puts several writes into one file, which can only be replaced as a
-   * whole.
+   * Returns the highest write id, at most {@code limit}, that does not split the write id range of
+   * any delta. A streaming client puts several writes into one file, which can only be replaced as
+   * a whole.
    */
   private static long lowerToDirectoryBoundary(Content content, long limit) {
     long highest = limit;
@@ -177,7 +177,10 @@ record CompactionPlan(
         new ValidReaderWriteIdList(writes.getTableName(), aborted, bits, highest));
   }
 
-  /** Returns whether a delta has the name that a minor compaction of these deltas would get. */
+  /**
+   * Returns whether a delta already covers the write id range of all deltas and has no statement
+   * number. A minor compaction would produce a directory with the same range.
+   */
   private static boolean spansAll(WriteDirectory delta, List<WriteDirectory> deltas) {
     return delta.statement() < 0
         && deltas.stream().allMatch(d -> delta.first() <= d.first() && d.last() <= delta.last());

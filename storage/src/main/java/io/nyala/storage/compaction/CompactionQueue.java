@@ -34,9 +34,9 @@ public final class CompactionQueue {
   private final String coordinator;
 
   /**
-   * Creates access to the queue.
+   * Creates a client for the queue.
    *
-   * @param coordinator is recorded as the initiator of requests
+   * @param coordinator the name to record as the initiator of requests
    */
   public CompactionQueue(MetastoreClient client, String coordinator) {
     this.client = client;
@@ -103,9 +103,9 @@ public final class CompactionQueue {
   }
 
   /**
-   * Records the request's transaction, highest write id and user. If the transaction is aborted,
-   * the metastore then keeps the record of the abort until its cleaner has deleted the
-   * transaction's directories.
+   * Stores the compaction's transaction id, highest write id and run-as user in the metastore. If
+   * the transaction is aborted, the metastore then keeps the record of the abort until its cleaner
+   * has deleted the transaction's directories.
    */
   void begin(CompactionInfoStruct request, long transaction) {
     change(c -> c.update_compactor_state(request, transaction));

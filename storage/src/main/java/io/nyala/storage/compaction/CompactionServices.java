@@ -9,8 +9,8 @@ import io.nyala.storage.metastore.client.MetastoreClient;
 /**
  * The parts of a coordinator's storage layer that compactions use.
  *
- * @param hdfs acts as the service's own user
- * @param coordinator name of the coordinator, the same after a restart
+ * @param hdfs accesses HDFS as the service user
+ * @param coordinator name of the coordinator; it does not change on a restart
  * @param user short name of the service's user
  */
 public record CompactionServices(

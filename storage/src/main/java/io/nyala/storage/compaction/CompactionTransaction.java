@@ -96,9 +96,10 @@ final class CompactionTransaction {
   }
 
   /**
-   * Returns the writes of the transactions before this one. Later transactions are reported as
-   * open, because a reader that sees this transaction must also see all writes in its output. This
-   * transaction is reported as open too, so that its own output is never used as input.
+   * Returns a snapshot of the table's writes in which only transactions before this one can be
+   * visible. Later transactions are reported as open, because a reader that sees this transaction
+   * must also see all writes in its output. This transaction is reported as open too, so that its
+   * own output is never used as input.
    */
   VisibleWrites writes(TableName table) {
     GetOpenTxnsRequest open = new GetOpenTxnsRequest();

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of a coordinator that take requests from the metastore's queue and compact.
- * Thread-safe.
+ * The worker threads of a coordinator. They take requests from the metastore's compaction queue and
+ * run them. Thread-safe.
  */
 public final class CompactionWorkers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionWorkers.class);
@@ -47,7 +47,7 @@ public final class CompactionWorkers implements AutoCloseable {
 
   // guarded by this
   private final List<Thread> threads = new ArrayList<>();
-  private final Set<Compaction> running = new HashSet<>();
+  private final Set<Compaction> runningCompactions = new HashSet<>();
   private String pool = CompactionQueue.DEFAULT_POOL;
   private boolean closed;
 
@@ -76,7 +76,7 @@ public final class CompactionWorkers implements AutoCloseable {
       // The id must not begin with the host name: when a metastore starts, it revokes the requests
       // of all workers whose ids begin with its own host name.
       String worker = "nyala@" + services.coordinator() + "-" + i;
-      threads.add(start("compaction-" + i, () -> work(worker, config, memoryFactory)));
+      threads.add(start("compaction-" + i, () -> runWorkerLoop(worker, config, memoryFactory)));
     }
     threads.add(start("compaction-heartbeats", this::sendHeartbeats));
   }
@@ -87,7 +87,10 @@ public final class CompactionWorkers implements AutoCloseable {
     return thread;
   }
 
-  /** Returns the pool of these workers, or the default pool if they do not run. */
+  /**
+   * Returns the name of the compaction pool that these workers serve, or the default pool if no
+   * workers are running.
+   */
   public synchronized String pool() {
     return metastoreUnsupported.get() ? CompactionQueue.DEFAULT_POOL : pool;
   }
@@ -99,7 +102,7 @@ public final class CompactionWorkers implements AutoCloseable {
     }
   }
 
-  private void work(
+  private void runWorkerLoop(
       String worker, CompactionConfig config, LongFunction<MemoryContext> memoryFactory) {
     long heapBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / config.threads();
     // After a restart or a lost response, the queue may list a request as assigned to this worker
@@ -149,7 +152,7 @@ public final class CompactionWorkers implements AutoCloseable {
 
   private void run(Compaction compaction) {
     synchronized (this) {
-      running.add(compaction);
+      runningCompactions.add(compaction);
       if (closed) {
         compaction.cancel(STOPPED_MESSAGE);
       }
@@ -158,7 +161,7 @@ public final class CompactionWorkers implements AutoCloseable {
       compaction.run();
     } finally {
       synchronized (this) {
-        running.remove(compaction);
+        runningCompactions.remove(compaction);
       }
     }
   }
@@ -182,7 +185,7 @@ public final class CompactionWorkers implements AutoCloseable {
         if (closed) {
           return;
         }
-        runningNow = List.copyOf(running);
+        runningNow = List.copyOf(runningCompactions);
       }
       runningNow.forEach(Compaction::heartbeat);
     }
@@ -197,7 +200,7 @@ public final class CompactionWorkers implements AutoCloseable {
       closed = true;
       notifyAll();
       started = List.copyOf(threads);
-      stopped = List.copyOf(running);
+      stopped = List.copyOf(runningCompactions);
     }
     stopped.forEach(compaction -> compaction.cancel(STOPPED_MESSAGE));
     wakeUps.release(started.size());

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compacts a full ACID table, one bucket at a time. Its ORC files contain events: inserted rows, or
- * keys of deleted rows. Every row keeps its key and stays in a file with the same bucket number,
- * because later deletes store the key in a delete file with that number. If a bucket has more files
- * than can be open at a time, the smallest are merged into scratch files first.
+ * keys of deleted rows. Every row keeps its key and its bucket number, because readers match delete
+ * files to data files by bucket number. If a bucket has more files than can be open at a time, the
+ * smallest are merged into scratch files first.
  */
 final class EventCompaction {
   /**

@@ -39,12 +39,12 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   private final EventFile file;
   private final Reader reader;
   private final RecordReader records;
-  private final ValidWriteIdList visible;
+  private final ValidWriteIdList visibleWrites;
 
   /** The batch in the schema with which the file is read. */
   private final VectorizedRowBatch fileBatch;
 
-  /** The same vectors in the schema of events. */
+  /** A view of the vectors of {@link #fileBatch} in the ACID event schema. */
   private final VectorizedRowBatch events;
 
   private final long[][] keys = new long[KEY_COLUMNS][];
@@ -60,11 +60,12 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
   private long eventWriteId = -1;
   private boolean committed;
 
-  private EventCursor(OrcEventFiles orc, EventFile file, Reader reader, ValidWriteIdList visible)
+  private EventCursor(
+      OrcEventFiles orc, EventFile file, Reader reader, ValidWriteIdList visibleWrites)
       throws IOException {
     this.file = file;
     this.reader = reader;
-    this.visible = visible;
+    this.visibleWrites = visibleWrites;
     int size = batchRows(reader);
     this.events = batch(orc.eventSchema(), size);
     if (file.deletes()) {
@@ -86,11 +87,11 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
 
   /** Opens a file. The cursor is positioned before the first event. */
   static EventCursor open(
-      OrcEventFiles orc, EventFile file, boolean proleptic, ValidWriteIdList visible)
+      OrcEventFiles orc, EventFile file, boolean proleptic, ValidWriteIdList visibleWrites)
       throws IOException {
     Reader reader = orc.open(file.path(), file.length(), proleptic);
     try {
-      return new EventCursor(orc, file, reader, visible);
+      return new EventCursor(orc, file, reader, visibleWrites);
     } catch (IOException | RuntimeException e) {
       reader.close();
       throw e;
@@ -106,7 +107,10 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     return (int) Math.max(1, Math.min(BATCH_ROWS, BATCH_BYTES / rowBytes));
   }
 
-  /** Returns the current batch. It is overwritten when the cursor leaves its last event. */
+  /**
+   * Returns the current batch. Its content is overwritten when the cursor advances past the batch's
+   * last event.
+   */
   VectorizedRowBatch batch() {
     return events;
   }
@@ -151,7 +155,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
     rowId = nextRowId;
     if (keys[4][position] != eventWriteId) {
       eventWriteId = keys[4][position];
-      committed = visible.isWriteIdValid(eventWriteId);
+      committed = visibleWrites.isWriteIdValid(eventWriteId);
     }
     return true;
   }

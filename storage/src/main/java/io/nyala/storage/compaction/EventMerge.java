@@ -14,7 +14,7 @@ import org.apache.hadoop.io.IOUtils;
 /**
  * Merges files of events (inserted rows or keys of deleted rows) that are sorted by row key into
  * one sorted file. It drops the events of aborted writes, and the rows whose keys are in the delete
- * files. The memory does not depend on the number of rows or deletes. Used once, by one thread.
+ * files. Memory use does not depend on the number of rows or deletes. Used once, by one thread.
  */
 final class EventMerge implements Closeable {
   private final PriorityQueue<EventCursor> sources = new PriorityQueue<>();
@@ -36,7 +36,10 @@ final class EventMerge implements Closeable {
     }
   }
 
-  /** Adds a file with keys of rows that are not copied. The merge closes it. */
+  /**
+   * Adds a file of delete events. Rows with these keys are dropped. Closing the merge closes the
+   * cursor.
+   */
   void addDeletes(EventCursor cursor) throws IOException {
     openCursors.add(cursor);
     advanceDeletes(cursor);
@@ -57,8 +60,8 @@ final class EventMerge implements Closeable {
   }
 
   /**
-   * Copies events of a file until its batch ends or another file has a smaller key. Returns false
-   * at the end of the file.
+   * Copies events from one source until its current batch ends or another source has a smaller key.
+   * Returns false if the source is exhausted.
    */
   private boolean copyRun(EventCursor source, EventWriter output) throws IOException {
     EventCursor next = sources.peek();

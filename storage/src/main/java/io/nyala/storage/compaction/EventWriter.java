@@ -75,9 +75,9 @@ final class EventWriter implements Closeable {
 
   /**
    * Checks that the timestamps of a column can be written. ORC stores the seconds since 1970
-   * rounded toward zero, so a time in the last second before 1970 is read one second later. A file
-   * that was written in another time zone can hold such a local time, but the new file is written
-   * in UTC and cannot.
+   * rounded toward zero, so a time in the last second before 1970 is read one second later. An
+   * input file from another time zone can contain such a local time. The output file is written in
+   * UTC and cannot store it.
    *
    * @throws NyalaException NOT_SUPPORTED
    */

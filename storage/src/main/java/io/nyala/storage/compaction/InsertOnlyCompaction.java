@@ -42,10 +42,10 @@ import java.util.function.Consumer;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Compacts an insert-only table with the readers and writers of queries. The rows of each bucket go
- * into one file. The new file is read again and compared with its inputs, because a format may be
- * able to read a value that it cannot write. This happens, for example, with text files that LOAD
- * DATA added.
+ * Compacts an insert-only table with the same file readers and writers that queries use. The rows
+ * of each bucket go into one file. The new file is read again and compared with its inputs, because
+ * a format may be able to read a value that it cannot write. This happens, for example, with text
+ * files that LOAD DATA added.
  */
 final class InsertOnlyCompaction {
   private static final int BATCH_ROWS = 1024;
@@ -96,7 +96,7 @@ final class InsertOnlyCompaction {
       if (file.length() > 0) {
         buckets
             .computeIfAbsent(bucketOf(file), key -> new ArrayList<>())
-            .add(split(file.path(), file.length(), file.modificationTime()));
+            .add(wholeFileSplit(file.path(), file.length(), file.modificationTime()));
       }
     }
     Kind kind = plan.outputs().get(0);
@@ -137,8 +137,11 @@ final class InsertOnlyCompaction {
                         + " with INSERT OVERWRITE"));
   }
 
-  /** Returns a whole file as a split. Without an inode id its bytes are not cached. */
-  private Split split(String path, long length, long modificationTime) {
+  /**
+   * Returns a split that covers a whole file. The split has no inode id, which disables caching of
+   * its bytes.
+   */
+  private Split wholeFileSplit(String path, long length, long modificationTime) {
     return new Split(
         0,
         path,
@@ -155,8 +158,8 @@ final class InsertOnlyCompaction {
   }
 
   /**
-   * Returns the storage format for reading. It includes the schema of an Avro table if that is
-   * stored in a table property.
+   * Returns the storage format for reading. For an Avro table, adds the schema from the table
+   * property {@code avro.schema.literal}.
    */
   private StorageFormat storageForReading() {
     String schema = table.parameters().get(AvroTableSchema.LITERAL);
@@ -206,7 +209,7 @@ final class InsertOnlyCompaction {
   private void verify(List<WrittenFile> written, RowChecksum inputChecksum) {
     RowChecksum outputChecksum = new RowChecksum();
     for (WrittenFile file : written) {
-      read(split(file.stagingPath(), file.bytes(), Split.GROWING), outputChecksum::add);
+      read(wholeFileSplit(file.stagingPath(), file.bytes(), Split.GROWING), outputChecksum::add);
     }
     if (!outputChecksum.matches(inputChecksum)) {
       throw new NyalaException(

@@ -5,8 +5,8 @@ import io.nyala.spi.vector.VectorBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes rows that a file contains but a query must not see. The consumer's thread applies it to
- * each batch, because columns may be decoded only there.
+ * Removes rows that a file contains but a query must not see, such as deleted rows. The filter runs
+ * on the thread that consumes the batches, because only that thread may decode their lazy columns.
  */
 @FunctionalInterface
 public interface BatchFilter {
@@ -22,7 +22,8 @@ public interface BatchFilter {
   /**
    * Returns the selected rows of a batch; null if {@code count} is 0.
    *
-   * @param rows begins with the {@code count} positions of the rows, in ascending order
+   * @param rows the positions of the rows to keep, in ascending order; only the first {@code count}
+   *     elements are used
    */
   static @Nullable VectorBatch keep(VectorBatch batch, int[] rows, int count) {
     if (count == batch.size()) {

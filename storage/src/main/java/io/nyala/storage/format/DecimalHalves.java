@@ -4,8 +4,8 @@ import org.apache.hadoop.hive.common.type.HiveDecimal;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
 /**
- * Copies decimals between Hive's writable and the two halves of a 128-bit unscaled value without
- * creating objects. Not thread-safe.
+ * Converts decimals between {@link HiveDecimalWritable} and a 128-bit unscaled value that is held
+ * in two longs (high and low). It allocates no objects. Not thread-safe.
  */
 public final class DecimalHalves {
   private static final int STEP_DIGITS = 18;
@@ -22,8 +22,8 @@ public final class DecimalHalves {
   private final byte[] bytes = new byte[HiveDecimal.SCRATCH_BUFFER_LEN_BIG_INTEGER_BYTES];
 
   /**
-   * Stores the value at position {@code row} of both arrays. The value's own scale must not exceed
-   * {@code scale}.
+   * Stores the unscaled value for the given scale in {@code high[row]} and {@code low[row]}. The
+   * value's own scale must not exceed {@code scale}.
    */
   public void store(HiveDecimalWritable value, int scale, long[] high, long[] low, int row) {
     int length = value.bigIntegerBytes(scratch, bytes);

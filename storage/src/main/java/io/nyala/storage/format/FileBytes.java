@@ -49,7 +49,10 @@ public final class FileBytes extends OutputStream {
     return bytes;
   }
 
-  /** Adds bytes that the caller has stored in the array of {@link #reserve}. */
+  /**
+   * Increases the size by {@code count} bytes that the caller has stored in the array returned by
+   * {@link #reserve}.
+   */
   public void advance(int count) {
     size += count;
   }

@@ -3,7 +3,8 @@ package io.nyala.storage.format;
 import java.util.List;
 
 /**
- * A column of a file's own schema, or a part of a nested column, in the same form for all formats.
+ * A format-independent description of a column or nested field in the schema that a data file
+ * stores.
  *
  * @param id the field id that Iceberg's writers record, or {@link #NO_ID}
  * @param children the fields of a struct, the element of a list, or key and value of a map
@@ -23,7 +24,8 @@ public record FileField(String name, int id, Shape shape, List<FileField> childr
     /** Any primitive type except {@link #FLOAT}. */
     VALUE,
     /**
-     * A 32-bit floating-point number, which the format's reader would not widen to DOUBLE exactly.
+     * A 32-bit floating-point number. It has its own shape because some file readers would not
+     * widen it to DOUBLE exactly.
      */
     FLOAT,
     STRUCT,

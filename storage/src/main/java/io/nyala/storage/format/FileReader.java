@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  */
 public interface FileReader {
   /**
-   * Returns the number of bytes that a reader should read from a file at once. This is a small part
-   * of the query's memory limit, because several scans run at a time, each of them holds about
-   * twice as much, and the operators above need most of the memory.
+   * Returns the number of bytes that a reader should read from a file at once. The result is only
+   * 1/32 of the query's memory limit. Several scans run at a time, each scan holds about twice this
+   * amount, and the downstream operators need most of the memory.
    */
   static long sectionBytes(MemoryContext memory) {
     return memory.effectiveLimit() / 32;
   }
 
   /**
-   * Returns the next batch, or null at the end; a batch is never empty. Its columns are the scan's
-   * stored columns in the order of the scan's output, without partition keys, followed by those
-   * that {@link #filter} needs.
+   * Returns the next batch, or null at the end; a batch is never empty. The batch contains the
+   * scan's stored columns in output order, without partition keys. They are followed by any extra
+   * columns that {@link #filter} needs.
    */
   @Nullable VectorBatch next() throws IOException;
 
@@ -31,8 +31,8 @@ public interface FileReader {
   long physicalBytes();
 
   /**
-   * Returns the number of row groups, or splits for formats without row groups, that were
-   * considered so far.
+   * Returns the number of row groups considered so far. A format without row groups reports each
+   * split as one row group.
    */
   long rowGroups();
 

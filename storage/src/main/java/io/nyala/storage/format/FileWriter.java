@@ -14,8 +14,8 @@ public interface FileWriter {
   long bufferBytes();
 
   /**
-   * Writes buffered rows to the file if the format allows it before the end of the file, so that
-   * {@link #bufferBytes} decreases. Otherwise does nothing.
+   * Writes buffered rows to the file, so that {@link #bufferBytes} decreases. Does nothing if the
+   * format cannot write rows before the file is completed.
    */
   void flush() throws IOException;
 

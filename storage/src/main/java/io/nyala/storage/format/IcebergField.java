@@ -8,11 +8,12 @@ import java.util.List;
 /**
  * Describes a column of an Iceberg table, or a part of a nested column, to the file writers.
  *
- * @param name as the table's schema spells it
+ * @param name the name in the table's schema, with its original case
  * @param isRequired whether NULL is forbidden
  * @param hasNanoseconds whether a timestamp is stored in nanoseconds instead of microseconds
  * @param fixedLength the number of bytes of Iceberg's type {@code fixed}; 0 for other types
- * @param children parallel to {@link DataType#children} of {@code type}
+ * @param children one entry for each of the {@link DataType#children} of {@code type}, in the same
+ *     order
  */
 public record IcebergField(
     int id,
@@ -29,7 +30,7 @@ public record IcebergField(
   }
 
   /**
-   * Returns the number by which Iceberg stores a timestamp: the microseconds or nanoseconds since
+   * Converts a timestamp to the number that Iceberg stores: the microseconds or nanoseconds since
    * 1970.
    *
    * @throws NyalaException CONSTRAINT_VIOLATED if the nanoseconds do not fit into 64 bits

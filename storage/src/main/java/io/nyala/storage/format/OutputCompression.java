@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The properties that choose the compression of new Avro, sequence and RC files. Hive takes them
- * from the session. In Nyala they can also be table properties, and writers see only the table's
- * properties.
+ * The properties that choose the compression of new Avro, sequence and RC files. Hive reads them
+ * from the session. In Nyala they can also be table properties. File writers read only table
+ * properties, so {@link #withSessionCodecs} copies the session's values into them.
  */
 public final class OutputCompression {
   public static final String AVRO_CODEC = "avro.output.codec";
@@ -19,8 +19,9 @@ public final class OutputCompression {
   private OutputCompression() {}
 
   /**
-   * Returns the parameters of a table with the codecs of a session that has asked for compressed
-   * output. The defaults are those of Hive. The table's own values take precedence.
+   * Returns the table's parameters with the session's compression settings added. Used if the
+   * session has enabled compressed output. Hive's defaults apply to missing settings. The table's
+   * own values take precedence.
    */
   public static Map<String, String> withSessionCodecs(
       Map<String, String> parameters, Function<String, Optional<String>> session) {

@@ -8,8 +8,8 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 
 /**
- * A column of a batch as flat values. Unless the column itself is flat, it also has the position of
- * each row's value.
+ * A uniform view of a flat, dictionary or constant vector. It consists of a flat vector of values
+ * and an optional mapping from rows to positions in that vector.
  *
  * @param ids position of each row's value in {@code values}; null if row i has position i
  */

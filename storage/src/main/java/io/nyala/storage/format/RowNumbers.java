@@ -7,8 +7,8 @@ import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.LongVector;
 
 /**
- * The number of each row in its file, counted from 0. If a scan has this column, the readers of ORC
- * and Parquet return it after the stored columns.
+ * Defines a virtual column with the zero-based number of each row in its file. If a scan requests
+ * this column, the ORC and Parquet readers return it after the stored columns.
  */
 public final class RowNumbers {
   public static final ScanColumn COLUMN =

@@ -13,7 +13,10 @@ import org.apache.orc.FileFormatException;
 import org.apache.orc.OrcFile;
 import org.apache.orc.Reader;
 
-/** Checks by the first and last bytes of a file whether it has the format of a table. */
+/**
+ * Checks that a file has a table's storage format, using the magic numbers at the file's start and
+ * end.
+ */
 final class FileFormatCheck {
   private final HdfsAccess hdfs;
 
@@ -87,10 +90,10 @@ final class FileFormatCheck {
     if (actual != expected) {
       throw wrongFormatError(path, expected, actual);
     }
-    return actual == MagicFormat.ORC ? orcRows(path) : -1;
+    return actual == MagicFormat.ORC ? readOrcRowCount(path) : -1;
   }
 
-  private long orcRows(Path path) {
+  private long readOrcRowCount(Path path) {
     OrcFile.ReaderOptions options =
         OrcFile.readerOptions(hdfs.configuration()).filesystem(hdfs.fileSystem(path));
     try (Reader reader = OrcFile.createReader(path, options)) {

@@ -37,9 +37,7 @@ public final class SourceFiles {
     this.parallel = parallel;
   }
 
-  /**
-   * Returns an instance that accesses HDFS as a user, in the form that {@link HdfsAccess#as} takes.
-   */
+  /** Returns an instance that accesses HDFS as the given user, see {@link HdfsAccess#as}. */
   public SourceFiles as(String hdfsUser) {
     return new SourceFiles(hdfs.as(hdfsUser), commits, parallel);
   }
@@ -62,7 +60,10 @@ public final class SourceFiles {
     }
   }
 
-  /** Returns the visible paths that a location matches, with scheme and authority, sorted. */
+  /**
+   * Expands a glob pattern. Returns the matching paths that are not hidden, fully qualified and
+   * sorted.
+   */
   public List<String> expandGlob(String location) {
     Path pattern = new Path(location);
     hdfs.countNameNodeCalls(1);
@@ -144,9 +145,10 @@ public final class SourceFiles {
   }
 
   /**
-   * Checks that files have a format, and returns their row counts if the format stores them.
+   * Checks that the files have the given input format, and returns their row counts if the format
+   * stores them.
    *
-   * @param inputFormat class name, as the metastore has it
+   * @param inputFormat the class name of the input format, as stored in the metastore
    * @return rows by path; -1 if the file would have to be read to count them
    * @throws NyalaException WRONG_FILE_FORMAT
    */

@@ -11,7 +11,8 @@ import org.apache.orc.impl.RecordReaderImpl;
  * Extends orc-core's record reader. Counts the row groups that the search argument selects and
  * skips.
  */
-@SuppressWarnings("InitializeInline") // initializers would reset what the super constructor counts
+// Field initializers would erase the counts that are made while the super constructor runs.
+@SuppressWarnings("InitializeInline")
 final class CountingRecordReader extends RecordReaderImpl {
   private final int rowsPerGroup;
   private long selectedGroups;
@@ -51,7 +52,10 @@ final class CountingRecordReader extends RecordReaderImpl {
     return rowsPerGroup;
   }
 
-  /** Opens a file reader whose record readers can be subclassed. */
+  /**
+   * Opens a file with orc-core's implementation class, which the constructor of this class
+   * requires.
+   */
   static ReaderImpl openFile(Path path, OrcFile.ReaderOptions options) throws IOException {
     return new ReaderImpl(path, options);
   }

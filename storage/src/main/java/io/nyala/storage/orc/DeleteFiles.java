@@ -28,8 +28,8 @@ public final class DeleteFiles {
   /**
    * Reads one file.
    *
-   * @param visibleWrites the serialized list of the writes whose deletes are visible; empty if all
-   *     are visible
+   * @param visibleWrites Hive's serialized list of valid write IDs. Deletes by other writes are
+   *     ignored. If the string is empty, all deletes apply
    * @param cancellationCheck throws an exception if the query was cancelled
    */
   public static void read(

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LibraryColumns {
   private static final long BUFFER_ESTIMATE_PER_COLUMN = 512 << 10;
 
-  /** Opens the file a second time. */
+  /** Opens a second stream on the file, for use by orc-core. */
   @FunctionalInterface
   interface Opener {
     CountingDataReader open() throws IOException;
@@ -40,7 +40,7 @@ final class LibraryColumns {
    *
    * @param options options that include only these columns and have no search argument
    * @param layout the layout with all columns
-   * @param convertedColumns positions of the columns that are read here
+   * @param convertedColumns positions in the scan of the columns that this object reads
    */
   LibraryColumns(
       ReaderImpl file,
@@ -67,7 +67,7 @@ final class LibraryColumns {
    * @param into receives the vectors at the columns' positions in the scan
    */
   void read(long from, int count, Vector[] into) throws IOException {
-    CountingRecordReader reader = rows();
+    CountingRecordReader reader = getOrOpenRecordReader();
     if (reader.getRowNumber() != from) {
       reader.seekToRow(from);
     }
@@ -85,7 +85,7 @@ final class LibraryColumns {
     }
   }
 
-  private CountingRecordReader rows() throws IOException {
+  private CountingRecordReader getOrOpenRecordReader() throws IOException {
     CountingRecordReader open = rows;
     if (open == null) {
       CountingDataReader opened = opener.open();

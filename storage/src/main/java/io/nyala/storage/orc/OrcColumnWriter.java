@@ -29,8 +29,8 @@ import org.apache.hadoop.hive.ql.exec.vector.UnionColumnVector;
  * Copies selected rows of one column into orc-core's vector of the same type. Strings are
  * referenced and not copied.
  *
- * <p>A timestamp with a fraction in the last second before 1970-01-01 00:00:00 is read back one
- * second later, in Hive as here: ORC's encoding has no negative zero.
+ * <p>Fractional timestamps in the last second before 1970-01-01 00:00:00 are read back one second
+ * too late, because ORC's encoding has no negative zero. Hive has the same fault.
  */
 final class OrcColumnWriter {
   private static final int NANOS_PER_MICRO = 1_000;
@@ -140,9 +140,9 @@ final class OrcColumnWriter {
   }
 
   /**
-   * Copies the columns below a nested column.
+   * Copies the child columns of a nested column.
    *
-   * @param first the first of these columns that has a target
+   * @param first index of the first child to copy; 1 for a union, to skip its tag
    */
   private void copyChildren(int first, RowColumn input, int[] positions, ColumnVector[] targets) {
     for (int i = 0; i < targets.length; i++) {

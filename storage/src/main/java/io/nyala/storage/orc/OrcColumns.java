@@ -80,8 +80,8 @@ final class OrcColumns {
   }
 
   /**
-   * Converts a column of type UNIONTYPE. In each row, all members except the one that has the value
-   * are NULL, as orc-core leaves them.
+   * Converts a column of type UNIONTYPE. orc-core has already set all members of a row to NULL
+   * except the one that holds the value.
    */
   private Vector convertUnion(
       DataType type, UnionColumnVector column, boolean @Nullable [] nulls, int size) {

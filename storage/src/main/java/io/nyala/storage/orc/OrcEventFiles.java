@@ -28,13 +28,13 @@ import org.apache.orc.impl.RecordReaderUtils;
 import org.apache.orc.impl.SchemaEvolution;
 
 /**
- * Opens the files of one full ACID table through orc-core, so that a compaction can pass the
- * library's vectors from a reader to a writer. An event is an inserted row with its key, or the key
- * of a deleted row. Columns and time zones are resolved as {@link OrcReaders} resolves them for a
- * scan. Thread-safe.
+ * Opens orc-core readers and writers for the compaction of one full ACID table. The compaction
+ * passes orc-core's vectors from a reader to a writer without converting them. An event is an
+ * inserted row with its key, or the key of a deleted row. Columns and time zones are resolved as
+ * {@link OrcReaders} resolves them for a scan. Thread-safe.
  */
 public final class OrcEventFiles {
-  /** Number of columns of an event before the row. */
+  /** Number of ACID metadata columns that precede the row struct in an event. */
   public static final int KEY_COLUMNS = 5;
 
   /**
@@ -49,7 +49,7 @@ public final class OrcEventFiles {
   private final Properties properties = new Properties();
 
   /**
-   * Describes a table.
+   * Creates an instance for one table.
    *
    * @param properties the serde properties with the table's parameters applied
    * @throws NyalaException NOT_SUPPORTED for columns that cannot be written
@@ -80,7 +80,7 @@ public final class OrcEventFiles {
     return events;
   }
 
-  /** Returns whether a file stores events, and not only rows. */
+  /** Returns whether a file stores ACID events, which have row keys, rather than plain rows. */
   public static boolean hasKeys(Reader file) {
     return OrcLayout.hasKeys(file.getSchema());
   }
@@ -113,7 +113,10 @@ public final class OrcEventFiles {
     }
   }
 
-  /** Returns whether a column has another type in the file than in the table. */
+  /**
+   * Returns whether reading the file needs a type conversion, because the type of a column differs
+   * between the file and the table.
+   */
   public boolean converts(Reader file) {
     Reader.Options options = optionsForWholeRows(file);
     SchemaEvolution evolution = new SchemaEvolution(file.getSchema(), options.getSchema(), options);
@@ -211,7 +214,8 @@ public final class OrcEventFiles {
               ? options.getStripeSize()
               : config.write().orcStripeBytes();
       options.stripeSize(Math.min(stripe, maxBytes));
-      // a column has about two streams, and each holds a raw and a compressed chunk
+      // Each column has about two streams, and each stream buffers one raw and one compressed
+      // chunk.
       long chunk = Math.max(4 << 10, maxBytes / 4 / events.getMaximumId());
       options.bufferSize((int) Math.min(options.getBufferSize(), chunk));
       options.physicalWriter(SelectiveCompression.writer(stream, options));

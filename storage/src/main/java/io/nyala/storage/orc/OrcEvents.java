@@ -11,10 +11,10 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.OrcFile;
 
 /**
- * Converts rows to the events of one file of a full ACID table, by adding the operation (insert or
- * delete) and the row key. A file has either inserted rows or the keys of deleted rows. Its footer
- * gets the last key of each stripe and the number of rows, in the form of Hive's OrcRecordUpdater;
- * Hive 3 needs both.
+ * Converts rows to ACID events for one ORC file, by adding the operation (insert or delete) and the
+ * row key. A file contains either inserted rows or the keys of deleted rows. This class also adds
+ * the last key of each stripe and the row count to the file footer, in the format of Hive's
+ * OrcRecordUpdater. Hive 3 needs both entries.
  */
 public final class OrcEvents implements OrcFile.WriterCallback {
   private static final int INSERT = 0;
@@ -24,7 +24,7 @@ public final class OrcEvents implements OrcFile.WriterCallback {
   private final long writeId;
   private final int bucketId;
 
-  /** Position of the first part of the key among the given columns; -1 for inserted rows. */
+  /** Index of the first ROW__ID column among the input columns; -1 if the file contains inserts. */
   private final int keyColumn;
 
   private final StringBuilder keyIndex = new StringBuilder();
@@ -38,14 +38,14 @@ public final class OrcEvents implements OrcFile.WriterCallback {
     this.keyColumn = keyColumn;
   }
 
-  /** Returns the events of new rows, which are numbered from 0. */
+  /** Creates an instance for a file of inserted rows. The rows get row IDs from 0 upwards. */
   public static OrcEvents inserts(long writeId, int bucketId) {
     return new OrcEvents(writeId, bucketId, -1);
   }
 
   /**
-   * Returns the events of deleted rows. Their keys must come in ascending order, because Hive
-   * ignores keys that are out of order.
+   * Creates an instance for a file of deleted rows. The keys must arrive in ascending order,
+   * because Hive ignores keys that are out of order.
    *
    * @param keyColumn position of the three parts of ROW__ID among the columns that are written
    */
@@ -54,7 +54,8 @@ public final class OrcEvents implements OrcFile.WriterCallback {
   }
 
   /**
-   * Fills in the events of the rows {@code numbers[from…from+size)}.
+   * Fills the ACID metadata columns of the batch for {@code size} rows, starting at {@code
+   * rowNumbers[from]}.
    *
    * @return the vectors that the caller fills with the table's columns; none for deleted rows
    */

@@ -40,8 +40,8 @@ public final class OrcFileWriter implements FileWriter {
 
   /**
    * Size of compressed chunks, in bytes. A scan holds one decompressed chunk of each column, and a
-   * writer holds several chunks of each column of each file. With ORC's default of 256 KiB they
-   * would not fit into the processor's caches.
+   * writer holds several chunks of each column of each file. With ORC's default size of 256 KiB,
+   * these chunks would not fit into the processor's caches.
    */
   private static final int CHUNK_BYTES = 64 << 10;
 
@@ -102,7 +102,7 @@ public final class OrcFileWriter implements FileWriter {
   /**
    * Creates a file of an Iceberg table.
    *
-   * @param fields parallel to the columns of {@code write}
+   * @param fields the Iceberg field for each column of {@code write}, in the same order
    */
   public static OrcFileWriter createForIceberg(
       FileSystem fileSystem,
@@ -205,7 +205,7 @@ public final class OrcFileWriter implements FileWriter {
   /**
    * Returns the options for writing.
    *
-   * @throws NyalaException NOT_SUPPORTED naming a property whose value is not valid
+   * @throws NyalaException NOT_SUPPORTED if a table property has an invalid value
    */
   private static OrcFile.WriterOptions options(Properties properties, Configuration hadoop) {
     try {
@@ -215,7 +215,7 @@ public final class OrcFileWriter implements FileWriter {
       }
       return options;
     } catch (IllegalArgumentException e) {
-      // the exception names the value but not the property, so each property is tried alone
+      // The exception does not identify the invalid property, so try each property separately.
       for (String key : new TreeSet<>(properties.stringPropertyNames())) {
         Properties alone = new Properties();
         alone.setProperty(key, properties.getProperty(key));
@@ -285,22 +285,23 @@ public final class OrcFileWriter implements FileWriter {
   @Override
   public void abandon() {
     try {
-      // the ORC writer is not closed, because it would write the data that it still holds
+      // Close only the stream. Closing the ORC writer would write its buffered data.
       file.close();
     } catch (IOException | RuntimeException e) {
-      // harmless: the file is deleted together with its directory
+      // The failure can be ignored, because the caller deletes abandoned files.
       LOG.debug("Closing {} failed", path, e);
     }
   }
 
   /**
-   * Lets the writer fill its stripes completely. ORC's own memory manager is not needed, because
-   * the sink accounts for all its writers and makes them write stripes early if memory is short.
+   * Replaces ORC's memory manager with one that never reduces the stripe size. The sink that owns
+   * this writer tracks the memory of all its writers, and calls {@link #flushStripe} when memory is
+   * short.
    */
   private static final class SinkMemoryManager implements MemoryManager {
     private @Nullable Callback writer;
 
-    /** Writes the present stripe if it has any rows. */
+    /** Writes the current stripe if it has any rows. */
     void flushStripe() throws IOException {
       if (writer != null) {
         writer.checkMemory(0);

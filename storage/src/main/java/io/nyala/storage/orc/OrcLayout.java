@@ -42,7 +42,7 @@ final class OrcLayout {
    * @param file the schema of the file
    * @param tableSchema a struct with the table's columns
    * @param stored the stored columns of the scan
-   * @param keys key columns, as this class defines them, that are read in addition
+   * @param keys additional columns to read; each is one of the column constants of this class
    */
   OrcLayout(
       TypeDescription file,
@@ -63,7 +63,7 @@ final class OrcLayout {
     return new ScanColumn(name, type, Origin.VIRTUAL, position, ReadParts.WHOLE);
   }
 
-  /** Returns whether a file stores the keys of its rows. */
+  /** Returns whether a file has the ACID event schema, which stores a key with each row. */
   static boolean hasKeys(TypeDescription file) {
     return SchemaEvolution.checkAcidSchema(file);
   }
@@ -78,7 +78,9 @@ final class OrcLayout {
     return table;
   }
 
-  /** Returns the columns to read: stored columns of the scan, and after them parts of the key. */
+  /**
+   * Returns the columns to read: first the stored columns of the scan, then the row key columns.
+   */
   List<ScanColumn> columns() {
     return columns;
   }

@@ -57,18 +57,22 @@ public final class OrcReaders {
    */
   private static final int MIN_SEEK_BYTES = 64 << 10;
 
-  /** Estimated heap of a parsed file tail for each byte of the tail. */
+  /**
+   * Estimated ratio of the heap size of a parsed file tail (the ORC footer) to its serialized size.
+   */
   private static final long PARSED_TAIL_SIZE_FACTOR = 12;
 
   private static final String POSITIONAL_KEY = "orc.force.positional.evolution";
 
   private OrcReaders() {}
 
-  /** Reads the deleted rows that may be in the file of a transactional table. */
+  /** Loads the keys of the deleted rows that may apply to a data file of a transactional table. */
   @FunctionalInterface
   public interface DeletedRowsReader {
     /**
-     * @param account holds the memory for the rows while the file is read
+     * Loads the keys.
+     *
+     * @param account is charged for the keys while the data file is being read
      */
     DeletedRows read(MemoryContext account) throws IOException;
   }
@@ -89,14 +93,14 @@ public final class OrcReaders {
       MemoryContext memory)
       throws IOException {
     OrcFile.ReaderOptions options = options(fileSystem, hadoop, split);
-    ReaderImpl file = openCheckedFile(fileSystem, split, options);
+    ReaderImpl file = openOrFailIfNotOrc(fileSystem, split, options);
     List<ScanColumn> rowNumberColumns =
         RowNumbers.areIn(scan) ? List.of(RowNumbers.COLUMN) : List.of();
     try {
       StripeCheck.check(options.getOrcTail(), split.path());
       return split.versions().isEmpty()
           ? open(file, fileSystem, config, scan, split, rowNumberColumns, batchSize, memory)
-          : openVersioned(
+          : openTransactional(
               file,
               fileSystem,
               config,
@@ -115,7 +119,8 @@ public final class OrcReaders {
   /** Returns the columns of the schema that is stored in the file. */
   public static List<FileField> fields(FileSystem fileSystem, Configuration hadoop, Split split)
       throws IOException {
-    try (ReaderImpl file = openCheckedFile(fileSystem, split, options(fileSystem, hadoop, split))) {
+    try (ReaderImpl file =
+        openOrFailIfNotOrc(fileSystem, split, options(fileSystem, hadoop, split))) {
       return OrcFields.of(file.getSchema());
     }
   }
@@ -129,7 +134,7 @@ public final class OrcReaders {
         .convertToProlepticGregorian(true);
   }
 
-  private static ReaderImpl openCheckedFile(
+  private static ReaderImpl openOrFailIfNotOrc(
       FileSystem fileSystem, Split split, OrcFile.ReaderOptions options) throws IOException {
     try {
       return openFile(fileSystem, split, options);
@@ -163,7 +168,7 @@ public final class OrcReaders {
     return file;
   }
 
-  private static FileReader openVersioned(
+  private static FileReader openTransactional(
       ReaderImpl file,
       FileSystem fileSystem,
       StorageConfig config,
@@ -284,8 +289,8 @@ public final class OrcReaders {
           memory,
           fileSystem instanceof CachedFileSystem cached ? cached : null);
     }
-    // The search argument is not used if the scan needs row numbers, because they cannot be
-    // computed if orc-core skips rows.
+    // Do not push the search argument down if the scan needs row numbers. They cannot be computed
+    // when orc-core skips rows.
     SearchArgument trustedArgument =
         argument != null
                 && !columns.contains(OrcLayout.ROW_NUMBER)
@@ -318,10 +323,10 @@ public final class OrcReaders {
   }
 
   /**
-   * Returns the greatest length of a literal that may be compared with the strings in a column of
-   * the file; -1 if no literal may be. ORC compares complete strings, but a VARCHAR column of the
-   * table truncates them. A literal that is shorter than the column gives the same comparison
-   * result for the complete and the truncated string.
+   * Returns the length of the longest string literal that is safe to push down for this column; -1
+   * if none is safe. ORC's statistics describe the untruncated strings, while the table's
+   * VARCHAR(n) type truncates them. Both forms give the same comparison result only for literals
+   * shorter than n.
    */
   private static int maxLiteralLength(SchemaEvolution evolution, TypeDescription tableType) {
     TypeDescription stored = evolution.getFileType(tableType);
@@ -339,8 +344,8 @@ public final class OrcReaders {
   }
 
   /**
-   * Returns for each column of the schema, including nested ones, whether it belongs to a selected
-   * column.
+   * Returns orc-core's include flags, indexed by ORC column ID. The flags are set for the chosen
+   * columns and for their nested columns that the scan reads.
    */
   private static boolean[] includedColumns(OrcLayout layout, BitSet chosen) {
     boolean[] include = new boolean[layout.schema().getMaximumId() + 1];

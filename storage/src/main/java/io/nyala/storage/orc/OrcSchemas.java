@@ -38,7 +38,7 @@ final class OrcSchemas {
       case CHAR -> TypeDescription.createChar().withMaxLength(((DataType.CharType) type).length());
       case DECIMAL -> {
         DataType.DecimalType decimal = (DataType.DecimalType) type;
-        // scale 0 comes first, because a precision below the default scale would be refused
+        // Set the scale to 0 first, because orc-core rejects a precision below its default scale.
         yield TypeDescription.createDecimal()
             .withScale(0)
             .withPrecision(decimal.precision())
@@ -63,7 +63,10 @@ final class OrcSchemas {
     };
   }
 
-  /** Returns the schema of a type that is never read but must keep its place among the columns. */
+  /**
+   * Returns a placeholder schema for a column of an unsupported type. The column is never read, but
+   * later columns must keep their positions.
+   */
   private static TypeDescription placeholderSchema(String hiveName) {
     try {
       return TypeDescription.fromString(hiveName);

@@ -24,10 +24,10 @@ import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the pushed-down conditions of a scan into an ORC search argument. It selects at least
- * the rows that the conditions select; conditions that cannot be translated are left out.
+ * Translates the pushed-down conditions of a scan into an ORC search argument. The search argument
+ * selects a superset of the matching rows. Conditions that cannot be translated are left out.
  *
- * <p>These are left out on purpose:
+ * <p>The following conditions are left out on purpose:
  *
  * <ul>
  *   <li>CHAR, because statistics contain padded values
@@ -51,8 +51,8 @@ final class OrcSearchArguments {
   /**
    * Returns the search argument, or null if no condition can be translated.
    *
-   * @param maxLiteralLength returns the greatest length of a literal that may be compared with the
-   *     strings of a column; -1 if no literal may be
+   * @param maxLiteralLength returns the length of the longest string literal that is safe to push
+   *     down for a column; -1 if none is safe
    */
   static @Nullable SearchArgument of(ScanSpec scan, ToIntFunction<ScanColumn> maxLiteralLength) {
     List<Consumer<SearchArgument.Builder>> parts = translateConjuncts(scan, maxLiteralLength);
@@ -139,8 +139,8 @@ final class OrcSearchArguments {
   }
 
   /**
-   * Translates NOT. Only IS NULL and IN are negated: if a part of a compound condition were left
-   * out below a negation, rows would be lost.
+   * Translates NOT, but only over IS NULL and IN. The translation of a compound condition can omit
+   * parts and so select too many rows. Its negation would then select too few.
    */
   private @Nullable Consumer<SearchArgument.Builder> negation(Expression argument) {
     if (argument instanceof Special special

@@ -17,9 +17,9 @@ import org.apache.orc.impl.ReaderImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses which parts of the rows' keys must be read to find the visible rows of a file. Most files
- * need none: all their rows were inserted by one statement, as the file's statistics show, and none
- * of these rows was deleted.
+ * Determines which row key columns must be read to find the visible rows of an ACID data file.
+ * Usually none is needed, because the file's statistics show that one statement inserted all rows,
+ * and none of the rows was deleted.
  *
  * @param columns the columns of {@link OrcLayout} to read
  * @param filter null if all rows are visible and ROW__ID is not requested
@@ -28,7 +28,7 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
   static final RequiredKeys NONE = new RequiredKeys(List.of(), null);
 
   /**
-   * Chooses the parts for a file.
+   * Determines the key columns and the row filter for a file.
    *
    * @param rowIdPosition position of ROW__ID in the scan's output; -1 if it is not there
    */
@@ -50,7 +50,10 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
     return forKeyedFile(statistics, versions, deletes, rowIdPosition);
   }
 
-  /** Chooses the parts for a file whose rows are identified by their numbers. */
+  /**
+   * Handles a file without ACID key columns. Its rows are identified by their positions in the
+   * file.
+   */
   private static RequiredKeys forKeylessFile(
       RowVersions versions, DeletedRows deletes, int rowIdPosition) {
     if (rowIdPosition < 0 && !deletes.hasRows(versions.writeId(), versions.bucket())) {
@@ -118,7 +121,8 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
     }
 
     /**
-     * Returns the value that all rows have; -1 if they differ or the file has no usable statistics.
+     * Returns the column's value if it is the same in all rows; -1 if the values differ or the file
+     * has no usable statistics.
      */
     long constantValue(ScanColumn column) {
       IntegerColumnStatistics numbers = of(column);

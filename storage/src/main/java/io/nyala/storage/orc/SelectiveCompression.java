@@ -11,12 +11,12 @@ import org.apache.orc.impl.writer.StreamOptions;
 import org.apache.orc.impl.writer.WriterEncryptionVariant;
 
 /**
- * Stores chunks without compression if compression hardly makes them smaller, as with prices and
- * keys in random order. Otherwise every reader would decompress them each time only to save a few
- * bytes of storage. The format records for each chunk whether it is compressed.
+ * Stores chunks without compression if compression hardly makes them smaller, as with random
+ * numbers. Otherwise every reader would decompress them each time only to save a few bytes of
+ * storage. The format records for each chunk whether it is compressed.
  */
 final class SelectiveCompression implements CompressionCodec {
-  /** A chunk is compressed only if this saves at least its size divided by this number. */
+  /** Compression must save at least 1/N of a chunk's size, where N is this constant. */
   private static final int MIN_SAVING_DIVISOR = 5;
 
   private final CompressionCodec codec;
@@ -26,8 +26,8 @@ final class SelectiveCompression implements CompressionCodec {
   }
 
   /**
-   * Creates the physical writer of a file. It uses this compression unless the file is
-   * uncompressed.
+   * Creates the physical writer of a file. If the file has a codec, the codec is wrapped in this
+   * class.
    */
   static PhysicalFsWriter writer(FSDataOutputStream file, OrcFile.WriterOptions options)
       throws IOException {

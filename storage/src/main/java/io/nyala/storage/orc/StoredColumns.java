@@ -13,10 +13,9 @@ import org.apache.orc.impl.SchemaEvolution;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the columns of a table to the columns of an ORC file, for those columns that Nyala's own
- * decoders can read without a type conversion. Fields that were added or removed later are
- * supported, and so are integers that became wider. For other changes of a type orc-core must
- * convert the values.
+ * Maps the columns of a table to the columns of an ORC file, if Nyala's own decoders can read them
+ * without a type conversion. The decoders support added and removed struct fields and widened
+ * integer types. All other type changes need orc-core to convert the values.
  */
 final class StoredColumns {
   private final SchemaEvolution evolution;
@@ -70,7 +69,10 @@ final class StoredColumns {
         : 0;
   }
 
-  /** Returns whether both types have the same values, ignoring their child types. */
+  /**
+   * Returns whether values of the file's type are valid in the table's type without a conversion.
+   * Child types are not compared.
+   */
   private static boolean hasSameValues(TypeDescription tableType, TypeDescription fileType) {
     Category category = fileType.getCategory();
     if (category != tableType.getCategory()) {

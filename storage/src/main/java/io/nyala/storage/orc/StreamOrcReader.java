@@ -34,10 +34,10 @@ import org.apache.orc.impl.SchemaEvolution;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads stripes with Nyala's own decoders. Streams are read here, on I/O threads. Columns are lazy:
- * the executor's worker thread decodes a column when it first uses it. If no row of a batch matches
- * the filter, its remaining columns are never decoded. A stripe that is too large for the query's
- * memory is read in sections of several row groups.
+ * Reads stripes with Nyala's own decoders. This class reads the encoded streams, on I/O threads.
+ * Decoding is lazy: the executor's worker thread decodes a column when it first uses it. If no row
+ * of a batch matches the filter, its remaining columns are never decoded. A stripe that is too
+ * large for the query's memory is read in sections of several row groups.
  *
  * <p>The last returned batch may still be decoded while the next one is prepared. This is safe
  * because only the consumer of the batches uses the decoders of a stripe.
@@ -150,7 +150,7 @@ final class StreamOrcReader implements FileReader {
     private long row;
 
     /**
-     * Creates an iteration over the rows.
+     * Creates a cursor before the first row.
      *
      * @param firstRow number of the stripe's first row in the file
      */
@@ -252,7 +252,7 @@ final class StreamOrcReader implements FileReader {
                   count,
                   column.type().physical(),
                   () -> decode(column, row, () -> source.read(row, count)),
-                  source.isSelective()
+                  source.supportsSelectiveRead()
                       ? (rows, selectedCount) ->
                           decode(column, row, () -> source.read(row, count, rows, selectedCount))
                       : null);
@@ -280,8 +280,8 @@ final class StreamOrcReader implements FileReader {
   }
 
   /**
-   * Selects the row groups of a stripe. If some match, sets either {@code stripe}, which is ready
-   * to be decoded, or {@code sections}, which must still be read.
+   * Selects the row groups of a stripe. If any group matches, sets one of two fields: {@code
+   * stripe} if all columns are cached, or {@code sections} if data must be read from the file.
    */
   private void openStripe(StripeInformation information) throws IOException {
     stripe = null;
@@ -296,25 +296,25 @@ final class StreamOrcReader implements FileReader {
     RecordReaderImpl.SargApplier applier =
         coverage == StripeFilter.Coverage.ALL ? null : searchArgument;
     @Nullable ColumnRows[] cached = cachedColumns(information);
-    List<StoredColumn> missing = new ArrayList<>();
+    List<StoredColumn> uncachedColumns = new ArrayList<>();
     for (int i = 0; i < cached.length; i++) {
       StoredColumn column = storedColumns.get(i);
       if (column != null && cached[i] == null) {
-        missing.add(column);
+        uncachedColumns.add(column);
       }
     }
     // If all columns are cached, filtering their rows is cheaper than reading the row index.
-    if (missing.isEmpty() && (applier == null || libraryColumns == null)) {
+    if (uncachedColumns.isEmpty() && (applier == null || libraryColumns == null)) {
       stripe = newStripeCursor(information, null, cached, 0, 0);
       return;
     }
-    StripeReader reader = new StripeReader(data, information, missing, format);
+    StripeReader reader = new StripeReader(data, information, uncachedColumns, format);
     StripeReader.Index index = null;
     boolean[] groups = null;
     if (applier != null) {
       index =
           reader.readIndex(
-              columnsNeedingIndex(missing, argumentColumns),
+              columnsNeedingIndex(uncachedColumns, argumentColumns),
               trustedStatistics.areBloomFiltersTrusted()
                   ? argumentColumns
                   : new boolean[argumentColumns.length]);
@@ -329,10 +329,10 @@ final class StreamOrcReader implements FileReader {
               false);
     }
     if (countSelectedGroups(groups, information) > 0) {
-      if (missing.isEmpty()) {
+      if (uncachedColumns.isEmpty()) {
         stripe = newStripeCursor(information, groups, cached, 0, 0);
       } else {
-        sections = createSections(reader, information, groups, index, missing, cached);
+        sections = createSections(reader, information, groups, index, uncachedColumns, cached);
       }
     }
     bytesRead += reader.bytesRead();
@@ -360,7 +360,7 @@ final class StreamOrcReader implements FileReader {
       StripeInformation information,
       boolean @Nullable [] groups,
       StripeReader.@Nullable Index loadedIndex,
-      List<StoredColumn> missing,
+      List<StoredColumn> uncachedColumns,
       @Nullable ColumnRows[] cached)
       throws IOException {
     StripeReader.Index index = loadedIndex;
@@ -371,7 +371,7 @@ final class StreamOrcReader implements FileReader {
             && reader.streamBytes(groups, index) > budget;
     if (exceedsBudget && index == null) {
       boolean[] none = new boolean[argumentColumns.length];
-      index = reader.readIndex(columnsNeedingIndex(missing, none), none);
+      index = reader.readIndex(columnsNeedingIndex(uncachedColumns, none), none);
     }
     return new StripeSections(
         reader,
@@ -384,8 +384,8 @@ final class StreamOrcReader implements FileReader {
   }
 
   /**
-   * Returns the columns of the file whose row index is needed, to read the column or to check the
-   * search argument.
+   * Returns flags for the file columns whose row index is needed: the columns to read, and the
+   * columns of the search argument.
    */
   private static boolean[] columnsNeedingIndex(List<StoredColumn> read, boolean[] argumentColumns) {
     boolean[] indexed = argumentColumns.clone();
@@ -408,7 +408,7 @@ final class StreamOrcReader implements FileReader {
   }
 
   /**
-   * Creates the iteration over a stripe.
+   * Creates the cursor for a stripe or a section of it.
    *
    * @param decoded expected heap bytes of those decoded columns that are not cached
    */
@@ -455,9 +455,10 @@ final class StreamOrcReader implements FileReader {
   }
 
   /**
-   * Adds the columns that were read.
+   * Stores the decoders of the newly read columns in {@code rows}, at the positions that were not
+   * filled from the cache.
    *
-   * @param whole whether the whole stripe was read
+   * @param whole whether the whole stripe was read; only then can its columns be cached
    */
   private void addReadColumns(
       @Nullable ColumnRows[] rows,

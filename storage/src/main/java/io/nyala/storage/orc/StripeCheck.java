@@ -7,7 +7,7 @@ import org.apache.orc.StripeInformation;
 import org.apache.orc.impl.OrcTail;
 
 /**
- * Refuses files whose footer is inconsistent, because rows would otherwise be lost silently. For
+ * Rejects files whose footer is inconsistent, because rows would otherwise be lost silently. For
  * example, a stripe that begins after the end of the file belongs to no split.
  */
 final class StripeCheck {

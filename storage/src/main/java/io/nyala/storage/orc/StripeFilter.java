@@ -14,8 +14,8 @@ import org.apache.orc.impl.SchemaEvolution;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a search argument with the statistics of stripes in the file's tail, before anything of
- * a stripe is read. Row indexes, which need an extra read for each stripe, are then read only for
+ * Evaluates a search argument against the stripe statistics in the file's tail, before the stripe
+ * itself is read. Row indexes, which need an extra read for each stripe, are then read only for
  * stripes that match partly. Used by one thread at a time.
  */
 final class StripeFilter {

@@ -25,8 +25,8 @@ import org.apache.orc.impl.RecordReaderUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one stripe: its footer, its row index, and then the streams of the projected columns, or
- * those parts of them that the selected row groups need. Blocks on HDFS.
+ * Reads one stripe: its footer, its row index, and the streams of the projected columns. If only
+ * some row groups are selected, only their parts of the streams are read. Blocks on HDFS.
  */
 final class StripeReader {
   private final DataReader data;
@@ -85,7 +85,7 @@ final class StripeReader {
   }
 
   /** The row indexes and Bloom filters of columns, by column number in the file. */
-  @SuppressWarnings("ArrayRecordComponent") // orc-core asks for arrays; never compared
+  @SuppressWarnings("ArrayRecordComponent") // orc-core needs arrays; instances are never compared
   record Index(
       OrcProto.RowIndex[] rows, Kind[] bloomKinds, OrcProto.BloomFilterIndex[] bloomFilters) {}
 
@@ -210,14 +210,16 @@ final class StripeReader {
   }
 
   /**
-   * Returns the heap bytes that {@link #readColumns} and the decoders need for the same arguments:
-   * the bytes read and the decoders' windows over them.
+   * Returns the heap bytes needed to call {@link #readColumns} with these arguments and to decode
+   * the result. The total consists of the stream bytes and the decompression buffers.
    */
   long columnBytes(boolean @Nullable [] groups, @Nullable Index index) throws IOException {
     PlannedStreams streams = new PlannedStreams(groups, index);
     return streams.bytes()
         + streams.byColumn.values().stream()
-            .mapToLong(ofColumn -> StripeColumn.windowBytes(ofColumn.size(), format.chunkSize()))
+            .mapToLong(
+                ofColumn ->
+                    StripeColumn.maxDecompressionBufferBytes(ofColumn.size(), format.chunkSize()))
             .sum();
   }
 
@@ -234,10 +236,12 @@ final class StripeReader {
     read(streams.ranges, streams.wanted.stream().map(StreamRange::chunk).toList());
     streams.wanted.forEach(one -> one.raw().add(one.offset(), one.chunk().getData()));
     TimeZone zone = TimeZone.getTimeZone(footer.getWriterTimezone());
-    return columns.stream().map(column -> column(column, streams, zone, index)).toList();
+    return columns.stream()
+        .map(column -> createStripeColumn(column, streams, zone, index))
+        .toList();
   }
 
-  private StripeColumn column(
+  private StripeColumn createStripeColumn(
       StoredColumn column, PlannedStreams streams, TimeZone zone, @Nullable Index index) {
     int id = column.fileType().getId();
     if (id >= footer.getColumnsCount()) {
@@ -255,7 +259,7 @@ final class StripeReader {
             };
     List<@Nullable StripeColumn> children = new ArrayList<>();
     for (StoredColumn child : column.children()) {
-      children.add(child == null ? null : column(child, streams, zone, index));
+      children.add(child == null ? null : createStripeColumn(child, streams, zone, index));
     }
     return new StripeColumn(
         column,
@@ -329,9 +333,9 @@ final class StripeReader {
   }
 
   /**
-   * Returns an offset at which the compressed chunk at {@code offset} and the chunk after it have
-   * certainly ended. The last run of a row group may extend into the second chunk. The ends of
-   * chunks are not known, but row groups that begin in later chunks give an upper bound.
+   * Returns an upper bound for the end of two consecutive compressed chunks, the first of which
+   * starts at {@code offset}. The last run of a row group may extend into the second chunk. The
+   * ends of chunks are not known, but row groups that begin in later chunks give an upper bound.
    */
   private static long endOfSecondChunk(
       OrcProto.RowIndex rows, int group, int positionIndex, long offset, long length) {

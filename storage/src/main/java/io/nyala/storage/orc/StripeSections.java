@@ -107,9 +107,9 @@ final class StripeSections {
     return cachedColumns;
   }
 
-  static boolean isWhole(boolean @Nullable [] groupCount) {
-    for (int i = 0; groupCount != null && i < groupCount.length; i++) {
-      if (!groupCount[i]) {
+  static boolean isWhole(boolean @Nullable [] groups) {
+    for (int i = 0; groups != null && i < groups.length; i++) {
+      if (!groups[i]) {
         return false;
       }
     }

@@ -97,8 +97,8 @@ final class TrustedStatistics {
   }
 
   /**
-   * Returns a row index entry with the given statistics of {@code rows} rows. The entry is empty if
-   * they are incomplete.
+   * Wraps statistics in a row index entry. Returns an empty entry if the statistics do not cover
+   * all {@code rows} rows.
    */
   static OrcProto.RowIndexEntry entry(ColumnStatistics statistics, long rows) {
     return isComplete(statistics, rows)
@@ -107,8 +107,9 @@ final class TrustedStatistics {
   }
 
   /**
-   * Returns the row index of a column in one stripe, prepared for comparisons. It has an entry for
-   * each row group; entries with missing or incomplete statistics are empty.
+   * Returns the row index of a column in one stripe, in a form that is safe for evaluating a search
+   * argument. It has an entry for each row group; entries with missing or incomplete statistics are
+   * empty.
    *
    * @param index null if the stripe has none
    */
@@ -127,7 +128,10 @@ final class TrustedStatistics {
     return comparable.build();
   }
 
-  /** Removes the Bloom filters of columns that do not have one for each row group. */
+  /**
+   * Returns a copy of the array in which a column's entry is null unless the column has a Bloom
+   * filter for every row group.
+   */
   static OrcProto.BloomFilterIndex[] completeBloomFilters(
       OrcProto.BloomFilterIndex[] filters, int groups) {
     OrcProto.BloomFilterIndex[] complete = filters.clone();
@@ -145,7 +149,7 @@ final class TrustedStatistics {
    */
   static boolean isComplete(ColumnStatistics statistics, long rows) {
     long values = statistics.getNumberOfValues();
-    // writers that do not record whether there are NULLs must at least count the values
+    // If the writer omitted the hasNull flag, the statistics must have a positive value count.
     boolean isCounted =
         statistics.hasHasNull()
             ? statistics.getHasNull() ? values <= rows : values == rows

@@ -60,8 +60,8 @@ final class ChunkReader {
   }
 
   /**
-   * Returns the heap bytes of all pages, plus those of the largest page, which is decompressed into
-   * another array.
+   * Returns the heap bytes needed for this chunk: all pages as they were read, plus a buffer for
+   * decompressing the largest page.
    */
   long heapBytes() {
     return heldBytes + largestPageBytes;

@@ -26,8 +26,8 @@ import org.brotli.dec.BrotliInputStream;
 
 /**
  * Compresses and decompresses pages in arrays, without Hadoop's native libraries. The Parquet
- * library uses these codecs too: for writing, and for the dictionaries that it checks conditions
- * against. Stateless.
+ * library also uses these codecs, to write files and to read dictionaries for row group filtering.
+ * Stateless.
  */
 final class Codecs implements CompressionCodecFactory {
   private static final int ZSTD_LEVEL = 3;
@@ -35,7 +35,7 @@ final class Codecs implements CompressionCodecFactory {
   /**
    * Returns the decompressor of a codec.
    *
-   * @throws NyalaException NOT_SUPPORTED naming the codec
+   * @throws NyalaException NOT_SUPPORTED if the codec is not supported
    */
   static PageDecompressor decompressor(CompressionCodecName codec) {
     return switch (codec) {
@@ -100,9 +100,9 @@ final class Codecs implements CompressionCodecFactory {
   }
 
   /**
-   * Decompresses blocks. Each block begins with its decompressed length, followed by one or more
-   * chunks, each preceded by its compressed length. Returns false if the bytes do not have this
-   * form.
+   * Decompresses LZ4 blocks in Hadoop's framing. Each block begins with its decompressed length,
+   * followed by one or more chunks, each preceded by its compressed length. Returns false if the
+   * bytes do not have this form.
    */
   private static boolean tryDecompressFrames(
       byte[] bytes, int from, int length, byte[] target, int at, int size) {
@@ -129,7 +129,7 @@ final class Codecs implements CompressionCodecFactory {
         in.position(in.position() + packed);
       }
     }
-    return true; // an empty block may follow, which has no data
+    return true; // Any remaining input is ignored. Some writers append an empty block.
   }
 
   private static void decompressGzip(
@@ -206,7 +206,7 @@ final class Codecs implements CompressionCodecFactory {
   /**
    * Returns the compressor of a codec.
    *
-   * @throws NyalaException NOT_SUPPORTED naming the codec
+   * @throws NyalaException NOT_SUPPORTED if the codec is not supported
    */
   @Override
   public BytesInputCompressor getCompressor(CompressionCodecName codec) {

@@ -23,8 +23,8 @@ record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable Nesting nestin
   /**
    * A leaf column of the file.
    *
-   * @param slotDefinitionLevel lowest definition level at which an entry has a position in the
-   *     column's vector
+   * @param slotDefinitionLevel lowest definition level at which an entry occupies a position (as a
+   *     value or NULL) in the column's vector
    */
   record Leaf(ColumnDescriptor descriptor, ColumnShape shape, int slotDefinitionLevel) {}
 
@@ -34,9 +34,9 @@ record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable Nesting nestin
   }
 
   /**
-   * Returns whether the decoded column can be cached for all scans. This requires that the table's
-   * column has the same type as the file's, because another table over the same file may have
-   * another type.
+   * Returns whether the decoded column can be cached for all scans. A column is cached only if its
+   * type in the table equals its type in the file, because another table can read the same file
+   * with a different type.
    */
   boolean isCacheable() {
     ColumnDescriptor stored = flatDescriptor();

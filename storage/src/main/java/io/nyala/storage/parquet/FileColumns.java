@@ -28,10 +28,10 @@ final class FileColumns {
   private FileColumns() {}
 
   /**
-   * Returns the scan's stored columns in order.
+   * Finds each stored column of the scan in the file, and returns them in scan order.
    *
    * @param footer contains the row groups that will be read
-   * @throws NyalaException NOT_SUPPORTED naming a column whose type cannot be converted
+   * @throws NyalaException NOT_SUPPORTED if the type of a column cannot be converted
    */
   static List<FileColumn> of(ParquetMetadata footer, ScanSpec scan, FileTimes times, String path) {
     MessageType schema = footer.getFileMetaData().getSchema();
@@ -80,7 +80,7 @@ final class FileColumns {
 
   /**
    * Returns whether a column contains only NULLs. Such a column can be read as any type. For
-   * example, fastparquet gives a column of Python objects without values the type BINARY.
+   * example, fastparquet writes an all-NULL column of Python objects with the type BINARY.
    */
   private static boolean hasOnlyNulls(ParquetMetadata footer, Type field) {
     ColumnPath path = ColumnPath.get(field.getName());
@@ -108,7 +108,7 @@ final class FileColumns {
             + "; this conversion is not supported");
   }
 
-  /** Lists the fields of a group with their ids. */
+  /** Lists the fields of a group with their Parquet field ids. */
   static List<FileField> fields(GroupType group, int depth) {
     return depth > FileField.MAX_DEPTH
         ? List.of()

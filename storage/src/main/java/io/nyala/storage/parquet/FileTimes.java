@@ -22,8 +22,8 @@ import org.apache.parquet.hadoop.metadata.FileMetaData;
  * @param zone time zone of the writer
  * @param int96 how INT96 timestamps were written
  * @param hybridDates whether dates before 1582 are in the Julian calendar
- * @param hybridTimes whether 64-bit timestamps are instants of {@link
- *     io.nyala.storage.calendar.LegacyLocalTime}
+ * @param hybridTimes whether 64-bit timestamps were written with the legacy calendar and time zone
+ *     rules, see {@link io.nyala.storage.calendar.LegacyLocalTime}
  */
 record FileTimes(ZoneId zone, Int96 int96, boolean hybridDates, boolean hybridTimes) {
   static final String WRITER_ZONE = "writer.time.zone";
@@ -35,17 +35,19 @@ record FileTimes(ZoneId zone, Int96 int96, boolean hybridDates, boolean hybridTi
     /** Instants in the Gregorian calendar. */
     INSTANT,
     /**
-     * Instants whose date is Julian before 1582, to be shown as local time in the writer's zone.
+     * Instants whose date is in the Julian calendar before 1582. They are read as local times in
+     * the writer's zone.
      */
     JULIAN_DAY,
     /**
-     * Instants to be shown as local time of {@link io.nyala.storage.calendar.LegacyLocalTime} in
-     * the writer's zone.
+     * Instants that are read as local times in the writer's zone, using the legacy calendar and
+     * zone rules of {@link io.nyala.storage.calendar.LegacyLocalTime}.
      */
     LEGACY_LOCAL,
     /**
-     * Instants for which {@link io.nyala.storage.calendar.LegacyLocalTime} in the writer's zone
-     * shows the intended local time.
+     * Instants that old Spark versions wrote with the legacy rules of {@link
+     * io.nyala.storage.calendar.LegacyLocalTime}. They are converted to the instants that have the
+     * same local time in the writer's zone under the modern rules.
      */
     LEGACY_INSTANT
   }

@@ -15,7 +15,9 @@ import org.apache.parquet.schema.PrimitiveType;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 
-/** Determines which SQL types can hold the values of a file's columns without conversion. */
+/**
+ * Maps the types of Parquet columns to the SQL types that hold their values without a conversion.
+ */
 final class FileTypes {
   private static final int SHORT_BITS = 16;
 
@@ -48,28 +50,32 @@ final class FileTypes {
   }
 
   /**
-   * Returns the type as which a file's column is read for a table's column. Like Hive, it gives
-   * timestamps and dates as plain numbers if the table's column has no date or time type, and
-   * numbers of INT32 as days if it is a DATE ({@code VectorizedPrimitiveColumnReader}).
+   * Returns the SQL type in which a Parquet column is decoded before it is converted to the table's
+   * type. As in Hive's {@code VectorizedPrimitiveColumnReader}, a timestamp is a plain number
+   * unless the table's type is TIMESTAMP, and a date is a plain number if the table's type is
+   * numeric. A plain INT32 is a number of days if the table's type is DATE.
    */
-  static DataType of(PrimitiveType column, DataType wanted) {
+  static DataType of(PrimitiveType column, DataType tableType) {
     LogicalTypeAnnotation annotation = column.getLogicalTypeAnnotation();
     if (annotation instanceof TimestampLogicalTypeAnnotation
-        && wanted.kind() != TypeKind.TIMESTAMP) {
+        && tableType.kind() != TypeKind.TIMESTAMP) {
       return DataType.BIGINT;
     }
-    if (annotation instanceof DateLogicalTypeAnnotation && wanted.isNumeric()) {
+    if (annotation instanceof DateLogicalTypeAnnotation && tableType.isNumeric()) {
       return DataType.INT;
     }
-    if (wanted.kind() == TypeKind.DATE && holdsPlainInts(column)) {
+    if (tableType.kind() == TypeKind.DATE && holdsPlainInts(column)) {
       return DataType.DATE;
     }
-    return annotation instanceof UUIDLogicalTypeAnnotation && wanted.kind() == TypeKind.BINARY
+    return annotation instanceof UUIDLogicalTypeAnnotation && tableType.kind() == TypeKind.BINARY
         ? DataType.BINARY
         : of(column);
   }
 
-  /** Returns whether a column holds numbers without a unit that all fit into INT. */
+  /**
+   * Returns whether a column is a plain INT32 (not a date, time or decimal) whose values all fit
+   * into INT.
+   */
   private static boolean holdsPlainInts(PrimitiveType column) {
     LogicalTypeAnnotation annotation = column.getLogicalTypeAnnotation();
     return column.getPrimitiveTypeName() == PrimitiveTypeName.INT32

@@ -8,7 +8,7 @@ import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
 import org.apache.parquet.schema.Type.Repetition;
 
 /**
- * Refuses files whose footer is inconsistent, because rows would otherwise be lost silently. For
+ * Rejects files whose footer is inconsistent, because rows would otherwise be lost silently. For
  * example, a row group that begins after the end of the file belongs to no split. Each column chunk
  * must be within the data section of the file, and the numbers of rows and values must agree.
  *
@@ -16,10 +16,10 @@ import org.apache.parquet.schema.Type.Repetition;
  *
  * <ul>
  *   <li>row groups without rows, whose offsets can be anything (Arrow)
- *   <li>chunks that are recorded a few bytes too long, so that the last one seems to end within the
- *       footer, or too short, without the dictionary (old parquet-mr, fastparquet)
- *   <li>a number of rows in the file that is less than that of its row groups (files to which
- *       fastparquet has appended, and files of parquet-mr with more than 2^31 rows)
+ *   <li>chunk sizes that are a few bytes too large, so that the last chunk seems to overlap the
+ *       footer, or too small because they omit the dictionary (old parquet-mr, fastparquet)
+ *   <li>a total row count that is less than the sum over the row groups (files to which fastparquet
+ *       has appended, and files of parquet-mr with more than 2^31 rows)
  *   <li>any {@code file_offset}, which Nyala does not use
  * </ul>
  */

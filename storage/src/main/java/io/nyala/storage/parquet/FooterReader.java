@@ -26,18 +26,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the footer of a Parquet file and removes inconsistent statistics, so that readers skip row
  * groups only by statistics that can be trusted. Missing statistics never cause a row group to be
- * skipped. Removed are:
+ * skipped. The following are removed:
  *
  * <ul>
  *   <li>statistics that the file's writer is known to get wrong, see {@link WriterFaults}
- *   <li>bounds whose length differs from that of their type, and a smallest value above the largest
+ *   <li>minimum and maximum values that have the wrong byte length for their type, or where the
+ *       minimum exceeds the maximum
  *   <li>impossible counts of NULLs: below 0, above the number of values, or equal to the number of
  *       values in a column that has bounds
- *   <li>the length of Bloom filters. The format defines it as the size of the filter's data, which
- *       can also be understood as the size without the filter's header. In that case the Parquet
- *       library reads too few bytes, treats the missing bytes as zeros, and skips row groups with
- *       matching values. If the length is removed, the library uses the length in the filter's
- *       header.
+ *   <li>the length of Bloom filters. The specification is ambiguous, so a writer may exclude the
+ *       filter's header from this length. In that case the Parquet library reads too few bytes,
+ *       treats the missing bytes as zeros, and skips row groups with matching values. If the length
+ *       is removed, the library uses the length in the filter's header.
  * </ul>
  */
 final class FooterReader {
@@ -181,7 +181,8 @@ final class FooterReader {
     boolean hasBounds =
         statistics.isSetMin()
             || statistics.isSetMin_value()
-            // INT96 has no bounds that could contradict a wrong count of NULLs
+            // INT96 has no bounds that could expose a wrong NULL count, so assume that it has
+            // values.
             || column.getType() == Type.INT96;
     return nulls >= 0
         && nulls <= values

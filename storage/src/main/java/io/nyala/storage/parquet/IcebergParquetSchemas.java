@@ -14,7 +14,10 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Types;
 
-/** Creates the schemas of Iceberg's Parquet files, by appendix A of its table specification. */
+/**
+ * Creates the schemas of Iceberg's Parquet files, as appendix A of the Iceberg table specification
+ * defines them.
+ */
 final class IcebergParquetSchemas {
   private static final int MAX_INT32_DIGITS = 9;
   private static final int MAX_INT64_DIGITS = 18;
@@ -57,7 +60,8 @@ final class IcebergParquetSchemas {
       case DATE -> column.as(LogicalTypeAnnotation.dateType());
       case STRING -> column.as(LogicalTypeAnnotation.stringType());
       case BINARY -> column.length(field.fixedLength());
-      // readers before Parquet 1.18 do not know the library's default order of these types
+      // Set the column order explicitly. Readers before Parquet 1.18 do not support the library's
+      // default order for FLOAT and DOUBLE.
       case FLOAT, DOUBLE -> column.columnOrder(ColumnOrder.typeDefined());
       case TIMESTAMP, TIMESTAMPLOCALTZ ->
           column.as(

@@ -22,10 +22,10 @@ import org.apache.parquet.schema.Type.Repetition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the leaf columns of one column of a file, and determines how their levels form nested
- * values. Supports all layouts of lists that writers have used: three levels, two levels, and a
- * repeated field without a group around it. The layout is recognized by the backward-compatibility
- * rules in Parquet's specification of logical types.
+ * Finds the Parquet leaf columns that store one table column, and determines how to assemble nested
+ * values from their repetition and definition levels. Supports all layouts of lists that writers
+ * have used: three levels, two levels, and a repeated field without a group around it. The layout
+ * is recognized by the backward-compatibility rules in Parquet's specification of logical types.
  */
 final class LeafColumns {
   private final MessageType schema;
@@ -65,7 +65,10 @@ final class LeafColumns {
     }
   }
 
-  /** Returns the structure of a column, or null if the types cannot be converted. */
+  /**
+   * Returns how a column is assembled from its leaf columns, or null if the file's type cannot be
+   * converted to the table's type.
+   */
   @Nullable Nesting nest(Type field, DataType tableType, ReadParts parts) {
     return nest(field, tableType, parts, new SchemaPosition(List.of(), 0, 0, 0));
   }
@@ -84,7 +87,7 @@ final class LeafColumns {
   private @Nullable Nesting nestValue(
       Type field, DataType tableType, ReadParts parts, SchemaPosition position) {
     if (FileTypes.isNull(field)) {
-      return absent(tableType, addLevelsOnlyLeaf(field, position), position);
+      return absentNesting(tableType, addLevelsOnlyLeaf(field, position), position);
     }
     if (!tableType.isNested()) {
       return field.isPrimitive() ? nestLeaf(field.asPrimitiveType(), tableType, position) : null;
@@ -106,14 +109,14 @@ final class LeafColumns {
     }
     ReadParts elements = parts.child(0);
     if (elements == null) {
-      return range(
+      return listOrMapNesting(
           position,
           item,
-          List.of(absent(elementType(tableType), addLevelsOnlyLeaf(repeated, item), item)));
+          List.of(absentNesting(elementType(tableType), addLevelsOnlyLeaf(repeated, item), item)));
     }
     return isElement(group, repeated)
-        ? list(nestValue(repeated, elementType(tableType), elements, item), position, item)
-        : list(
+        ? listNesting(nestValue(repeated, elementType(tableType), elements, item), position, item)
+        : listNesting(
             nest(repeated.asGroupType().getType(0), elementType(tableType), elements, item),
             position,
             item);
@@ -127,11 +130,11 @@ final class LeafColumns {
     SchemaPosition item = parent.repeated(field.getName());
     ReadParts elements = parts.child(0);
     return elements == null
-        ? range(
+        ? listOrMapNesting(
             parent,
             item,
-            List.of(absent(elementType(tableType), addLevelsOnlyLeaf(field, item), item)))
-        : list(nestValue(field, elementType(tableType), elements, item), parent, item);
+            List.of(absentNesting(elementType(tableType), addLevelsOnlyLeaf(field, item), item)))
+        : listNesting(nestValue(field, elementType(tableType), elements, item), parent, item);
   }
 
   private static DataType elementType(DataType list) {
@@ -149,9 +152,9 @@ final class LeafColumns {
         || repeated.getName().equals(list.getName() + "_tuple");
   }
 
-  private static @Nullable Nesting list(
+  private static @Nullable Nesting listNesting(
       @Nullable Nesting elements, SchemaPosition position, SchemaPosition item) {
-    return elements == null ? null : range(position, item, List.of(elements));
+    return elements == null ? null : listOrMapNesting(position, item, List.of(elements));
   }
 
   private @Nullable Nesting nestMap(
@@ -176,14 +179,14 @@ final class LeafColumns {
       entry.add(nested);
       witness = nested == null ? witness : nested.witness();
     }
-    return range(position, item, fillAbsentParts(entry, types, witness, repeated, item));
+    return listOrMapNesting(position, item, fillAbsentParts(entry, types, witness, repeated, item));
   }
 
   /**
-   * Returns the parts of a value. Parts that are not read or that the file lacks become columns of
-   * NULLs.
+   * Returns the children of a nested value. A child that is not read or is missing from the file is
+   * replaced by a column of NULLs.
    *
-   * @param witness index of a leaf column whose levels give the number of values; -1 if no part is
+   * @param witness index of a leaf column whose levels give the number of values; -1 if no child is
    *     read, in which case such a leaf is added
    */
   private List<Nesting> fillAbsentParts(
@@ -196,16 +199,17 @@ final class LeafColumns {
     List<Nesting> all = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       Nesting part = parts.get(i);
-      all.add(part != null ? part : absent(types.get(i), witnessLeaf, position));
+      all.add(part != null ? part : absentNesting(types.get(i), witnessLeaf, position));
     }
     return all;
   }
 
-  private static Nesting absent(DataType type, int witness, SchemaPosition position) {
+  private static Nesting absentNesting(DataType type, int witness, SchemaPosition position) {
     return new Nesting.Absent(position.repetition(), position.slotDefinitionLevel(), witness, type);
   }
 
-  private static Nesting range(SchemaPosition position, SchemaPosition item, List<Nesting> items) {
+  private static Nesting listOrMapNesting(
+      SchemaPosition position, SchemaPosition item, List<Nesting> items) {
     return new Nesting.Range(
         position.repetition(),
         position.slotDefinitionLevel(),
@@ -240,7 +244,7 @@ final class LeafColumns {
 
   /**
    * Adds a leaf column that is read only for its levels, which determine how many values there are
-   * and which of them are NULL. Prefers a leaf of numbers, as it is cheap to read.
+   * and which of them are NULL. Prefers a numeric leaf, as it is cheap to read.
    */
   private int addLevelsOnlyLeaf(Type field, SchemaPosition position) {
     List<String> path = new ArrayList<>(position.path());
@@ -263,8 +267,8 @@ final class LeafColumns {
   }
 
   /**
-   * Returns the estimated cost to read the cheapest leaf below a field. A BINARY leaf adds the
-   * most, then a repeated field, then each level of nesting.
+   * Returns the estimated cost to read the cheapest leaf below a field. A BINARY leaf adds 99, a
+   * repeated field 20, and any other field 1.
    */
   private static int readCost(Type field) {
     int ownCost = field.isRepetition(Repetition.REPEATED) ? 20 : 1;

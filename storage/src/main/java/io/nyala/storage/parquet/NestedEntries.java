@@ -3,8 +3,9 @@ package io.nyala.storage.parquet;
 import java.util.Arrays;
 
 /**
- * The entries of one node of a nested column, from which the entries of its leaf columns are
- * derived. Each entry has the position of its value and its levels so far. Not thread-safe.
+ * Holds the entries of one node of a nested column while it is written. An entry consists of the
+ * position of a value in its vector, and of the repetition and definition levels accumulated from
+ * the root to this node. The entries of the child nodes are derived from them. Not thread-safe.
  */
 final class NestedEntries {
   /** Position of an entry without a value, because an enclosing value is NULL or an empty list. */

@@ -17,10 +17,10 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The page indexes of one row group, without those that are inconsistent. A column index that
+ * Provides the page indexes of one row group, and hides inconsistent ones. A column index that
  * contradicts itself is treated as missing, so all pages of its column are read. The sort order
- * that an index claims for its pages is ignored: a binary search in pages that are not sorted would
- * lose rows, so each page is compared.
+ * that an index declares is ignored, and the bounds of every page are checked. A binary search
+ * would lose rows if the declared order were wrong.
  */
 final class PageIndexes implements ColumnIndexStore {
   private final ColumnIndexStore storedIndexes;
@@ -47,8 +47,8 @@ final class PageIndexes implements ColumnIndexStore {
   }
 
   /**
-   * Returns whether the smallest value of a chunk is not above its largest value. True if they are
-   * unknown.
+   * Returns whether the chunk's minimum is less than or equal to its maximum. Also returns true if
+   * the chunk has no such statistics.
    */
   static boolean hasOrderedBounds(ColumnChunkMetaData chunk) {
     Statistics<?> statistics = chunk.getStatistics();
@@ -144,7 +144,7 @@ final class PageIndexes implements ColumnIndexStore {
         && type.getPrimitiveTypeName() == PrimitiveTypeName.FIXED_LEN_BYTE_ARRAY
         && (smallest.remaining() != type.getTypeLength()
             || largest.remaining() != type.getTypeLength())) {
-      return false; // a truncated number is a different number
+      return false; // A truncated decimal bound is not valid, unlike a truncated string.
     }
     Statistics<?> page =
         Statistics.getBuilderForReading(type)

@@ -15,21 +15,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes selected rows of one column to the Parquet library. A nested column is divided into its
- * leaf columns, with levels that describe its structure. Not thread-safe.
+ * leaf columns, with repetition and definition levels that describe its structure. Not thread-safe.
  */
 final class ParquetColumnWriter {
   private final @Nullable ParquetLeafWriter leaf;
   private final List<ParquetColumnWriter> children = new ArrayList<>();
   private final int itemRepetition;
 
-  /** What a non-null value adds to the definition level: 1 if the column can be NULL, else 0. */
+  /**
+   * The amount that a non-NULL value adds to the definition level: 1 if the column is optional,
+   * otherwise 0.
+   */
   private final int definitionIncrement;
 
   /**
-   * Creates a writer for a column and those below it.
+   * Creates a writer for a column and its nested columns.
    *
-   * @param leaves the remaining leaf columns of the file's schema, of which this column takes its
-   *     own
+   * @param leaves iterates over the leaf columns of the file's schema; this constructor consumes
+   *     the leaves of this column
    */
   ParquetColumnWriter(DataType type, Type schema, Iterator<ColumnDescriptor> leaves) {
     this(type, schema, leaves, 0);
@@ -56,7 +59,7 @@ final class ParquetColumnWriter {
     this.leaf = type.isNested() ? null : new ParquetLeafWriter(type, leaves.next(), optional);
   }
 
-  /** Writes rows {@code rows[from…from+size)}. */
+  /** Writes {@code size} rows, whose row numbers start at {@code rows[from]}. */
   void write(ColumnWriteStore out, RowColumn input, int[] rows, int from, int size) {
     NestedEntries entries = new NestedEntries(size);
     for (int i = from; i < from + size; i++) {
@@ -75,57 +78,57 @@ final class ParquetColumnWriter {
     }
   }
 
-  private void writeChildren(ColumnWriteStore out, FlatVector values, NestedEntries below) {
+  private void writeChildren(ColumnWriteStore out, FlatVector values, NestedEntries childEntries) {
     for (int i = 0; i < children.size(); i++) {
       RowColumn child = RowColumn.of(values.children().get(i));
-      NestedEntries own = below;
+      NestedEntries remappedEntries = childEntries;
       if (child.ids() != null) {
-        own = new NestedEntries(below.count);
-        for (int k = 0; k < below.count; k++) {
-          int position = below.positions[k];
-          own.add(
+        remappedEntries = new NestedEntries(childEntries.count);
+        for (int k = 0; k < childEntries.count; k++) {
+          int position = childEntries.positions[k];
+          remappedEntries.add(
               position == NestedEntries.NO_VALUE ? position : child.position(position),
-              below.repetitions[k],
-              below.definitions[k]);
+              childEntries.repetitions[k],
+              childEntries.definitions[k]);
         }
       }
-      children.get(i).write(out, child.values(), own);
+      children.get(i).write(out, child.values(), remappedEntries);
     }
   }
 
   private NestedEntries fieldEntries(FlatVector values, NestedEntries entries) {
-    NestedEntries below = new NestedEntries(entries.count);
+    NestedEntries childEntries = new NestedEntries(entries.count);
     for (int i = 0; i < entries.count; i++) {
       int position = entries.positions[i];
       boolean present = position != NestedEntries.NO_VALUE && !values.isNull(position);
-      below.add(
+      childEntries.add(
           present ? position : NestedEntries.NO_VALUE,
           entries.repetitions[i],
           entries.definitions[i] + (present ? definitionIncrement : 0));
     }
-    return below;
+    return childEntries;
   }
 
   private NestedEntries elementEntries(RangeVector values, NestedEntries entries) {
-    NestedEntries below = new NestedEntries(entries.count);
+    NestedEntries childEntries = new NestedEntries(entries.count);
     for (int i = 0; i < entries.count; i++) {
       int position = entries.positions[i];
       int repetition = entries.repetitions[i];
       int definition = entries.definitions[i];
       if (position == NestedEntries.NO_VALUE || values.isNull(position)) {
-        below.add(NestedEntries.NO_VALUE, repetition, definition);
+        childEntries.add(NestedEntries.NO_VALUE, repetition, definition);
       } else if (values.lengths()[position] == 0) {
-        below.add(NestedEntries.NO_VALUE, repetition, definition + definitionIncrement);
+        childEntries.add(NestedEntries.NO_VALUE, repetition, definition + definitionIncrement);
       } else {
         int start = values.starts()[position];
         for (int k = 0; k < values.lengths()[position]; k++) {
-          below.add(
+          childEntries.add(
               start + k,
               k == 0 ? repetition : itemRepetition,
               definition + definitionIncrement + 1);
         }
       }
     }
-    return below;
+    return childEntries;
   }
 }

@@ -25,12 +25,12 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates pushed-down conditions into a predicate of the Parquet library, which checks it
- * against statistics, dictionaries, Bloom filters and column indexes. The library compares values
- * as they are stored in the file, so a condition is translated only if the conversion to the
- * table's type keeps the order. These conditions are left out on purpose: CHAR, comparisons that
- * NaN could satisfy, and comparisons with a floating-point zero (0.0 and -0.0 are two different
- * values in dictionaries).
+ * Translates pushed-down conditions into a predicate of the Parquet library. The library checks the
+ * predicate against statistics, dictionaries, Bloom filters and column indexes. The library
+ * compares values as they are stored in the file, so a condition is translated only if the
+ * conversion to the table's type keeps the order. These conditions are left out on purpose: CHAR,
+ * comparisons that NaN could satisfy, and comparisons with a floating-point zero (0.0 and -0.0 are
+ * two different values in dictionaries).
  */
 final class ParquetConditions extends PushedConditions<FilterPredicate> {
   private final Map<Integer, FileColumn> columns = new HashMap<>();
@@ -75,8 +75,8 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   }
 
   /**
-   * Returns the column's type in the file. Null if the file does not have the column, or if its
-   * name contains a dot and so cannot be used as a path.
+   * Returns the column's type in the file. Null if the file does not have the column, if the column
+   * is nested, or if its name contains a dot, which the library would parse as a path separator.
    */
   private @Nullable PrimitiveType fileType(int column) {
     FileColumn stored = columns.get(column);
@@ -112,7 +112,9 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
     return negated ? FilterApi.notEq(column, null) : FilterApi.eq(column, null);
   }
 
-  /** Returns whether no value of the file becomes NULL by the conversion to the table's type. */
+  /**
+   * Returns whether the conversion to the table's type is certain not to turn any value into NULL.
+   */
   private static boolean keepsEveryValue(PrimitiveType type, DataType targetType) {
     DataType stored = FileTypes.of(type, targetType);
     return !FileTypes.isUnsigned(type)
@@ -140,8 +142,8 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   }
 
   /**
-   * Returns the comparison to use if the literal was replaced by the next lower value that the
-   * column can have.
+   * Returns the operator to use after a literal has been rounded down to a value that the column
+   * can store.
    */
   private static Comparison forRoundedDownLiteral(Comparison comparison) {
     return switch (comparison) {
@@ -169,7 +171,7 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
     return onColumn(type, values.get(0), new Membership(values, negated));
   }
 
-  /** A condition on a column, for any class of values. */
+  /** Builds the library's predicate for a column of any physical type. */
   private interface ColumnCondition {
     <T extends Comparable<T>, C extends Column<T> & SupportsLtGt> FilterPredicate toPredicate(
         C column, T value, Function<Object, T> cast);

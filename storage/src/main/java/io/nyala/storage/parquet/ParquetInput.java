@@ -6,7 +6,10 @@ import org.apache.parquet.hadoop.util.HadoopStreams;
 import org.apache.parquet.io.InputFile;
 import org.apache.parquet.io.SeekableInputStream;
 
-/** An open file of known length, which the Parquet library and Nyala's own readers use in turn. */
+/**
+ * An open file of known length. The Parquet library and Nyala's own page readers share its stream,
+ * but never use it at the same time.
+ */
 final class ParquetInput implements InputFile {
   private final FSDataInputStream file;
   private final String path;

@@ -39,10 +39,16 @@ final class ParquetLeafWriter {
   private final DataType type;
   private final ColumnDescriptor column;
 
-  /** What a non-null value adds to the definition level: 1 if the column can be NULL, else 0. */
+  /**
+   * The amount that a non-NULL value adds to the definition level: 1 if the column is optional,
+   * otherwise 0.
+   */
   private final int definitionIncrement;
 
-  /** Reused for every value, as the library copies what it keeps. */
+  /**
+   * A buffer that is reused for every value. This is safe because the library copies the values
+   * that it retains.
+   */
   private final byte[] bytes;
 
   private final Binary binary;
@@ -151,8 +157,8 @@ final class ParquetLeafWriter {
   }
 
   /**
-   * Stores an unscaled decimal in {@code bytes}, high bytes first, with the length of the column's
-   * type.
+   * Stores an unscaled decimal in {@code bytes} as a big-endian number of the column's fixed
+   * length.
    */
   private void encodeUnscaled(long high, long low) {
     long top = high;

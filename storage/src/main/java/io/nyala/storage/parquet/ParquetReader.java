@@ -22,16 +22,16 @@ import org.apache.parquet.filter2.columnindex.RowRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns the rows of a split as batches. Pages are read here, on I/O threads. Columns are lazy:
- * the thread that first uses a column decompresses and decodes it, so columns of a batch without
- * matching rows are never decoded.
+ * Returns the rows of a split as batches. This class reads the encoded pages, on I/O threads.
+ * Decoding is lazy: the thread that first uses a column decompresses and decodes it, so columns of
+ * a batch without matching rows are never decoded.
  *
  * <p>The last returned batch may still be decoded while the next one is prepared. This is safe
  * because only the consumer of the batches uses the decoders of a row group.
  */
 final class ParquetReader implements FileReader {
   private final Split split;
-  private final SelectedGroups groups;
+  private final SelectedGroups selectedGroups;
   private final List<FileColumn> columns;
   private final boolean includesRowNumbers;
   private final int batchSize;
@@ -41,7 +41,7 @@ final class ParquetReader implements FileReader {
 
   private int nextGroup;
   private @Nullable RowGroupReader group;
-  private @Nullable SectionCursor rows;
+  private @Nullable SectionCursor sectionCursor;
   private long groupsSkipped;
   private long bytesRead; // bytes read from the row groups before the current one
 
@@ -54,7 +54,7 @@ final class ParquetReader implements FileReader {
    */
   ParquetReader(
       Split split,
-      SelectedGroups groups,
+      SelectedGroups selectedGroups,
       List<FileColumn> columns,
       boolean includesRowNumbers,
       int groupsInRange,
@@ -63,16 +63,19 @@ final class ParquetReader implements FileReader {
       @Nullable CachedFileSystem cache) {
     this.split = split;
     this.cache = cache;
-    this.groups = groups;
+    this.selectedGroups = selectedGroups;
     this.columns = columns;
     this.includesRowNumbers = includesRowNumbers;
     this.groupsInRange = groupsInRange;
-    this.groupsSkipped = (long) groupsInRange - groups.count();
+    this.groupsSkipped = (long) groupsInRange - selectedGroups.count();
     this.batchSize = batchSize;
     this.memory = memory.child("parquet-pages");
   }
 
-  /** The selected rows of a section, whose pages are in memory. They are returned in order. */
+  /**
+   * A cursor over the selected rows of one section. A section is the part of a row group whose
+   * pages are in memory at the same time.
+   */
   private static final class SectionCursor {
     private final List<RowRanges.Range> ranges;
     private final @Nullable ColumnRows[] decoders;
@@ -84,9 +87,9 @@ final class ParquetReader implements FileReader {
     private boolean hasStarted;
 
     /**
-     * Creates an iteration over the rows.
+     * Creates a cursor at the first selected row.
      *
-     * @param alignsToCachedPages whether some columns are cached as {@linkplain PackedColumn
+     * @param alignsToCachedPages whether columns may be cached in decoded {@linkplain PackedColumn
      *     pages}. A batch then never crosses the end of a page
      */
     SectionCursor(RowGroupReader.Section section, int batchRows, boolean alignsToCachedPages) {
@@ -119,7 +122,7 @@ final class ParquetReader implements FileReader {
   @Override
   public @Nullable VectorBatch next() throws IOException {
     while (true) {
-      SectionCursor current = rows;
+      SectionCursor current = sectionCursor;
       if (current != null) {
         if (current.hasStarted) {
           // The consumer has finished with the previous section, so its memory is released.
@@ -151,20 +154,20 @@ final class ParquetReader implements FileReader {
     while (reader == null || !reader.hasNext()) {
       bytesRead += reader == null ? 0 : reader.bytesRead();
       group = null;
-      if (nextGroup == groups.count()) {
+      if (nextGroup == selectedGroups.count()) {
         return false;
       }
-      reader = new RowGroupReader(groups, nextGroup++, columns, memory, cache);
+      reader = new RowGroupReader(selectedGroups, nextGroup++, columns, memory, cache);
       group = reader;
       groupsSkipped += reader.hasNext() ? 0 : 1;
     }
-    rows = new SectionCursor(reader.next(), reader.batchRows(batchSize), cache != null);
+    sectionCursor = new SectionCursor(reader.next(), reader.batchRows(batchSize), cache != null);
     return true;
   }
 
   @Override
   public boolean isBuffered() {
-    SectionCursor current = rows;
+    SectionCursor current = sectionCursor;
     return current != null && current.hasStarted && current.available(1) > 0;
   }
 
@@ -172,7 +175,7 @@ final class ParquetReader implements FileReader {
     Vector[] vectors = new Vector[columns.size() + (includesRowNumbers ? 1 : 0)];
     if (includesRowNumbers) {
       vectors[columns.size()] =
-          RowNumbers.from(groups.get(nextGroup - 1).getRowIndexOffset() + row, count);
+          RowNumbers.from(selectedGroups.get(nextGroup - 1).getRowIndexOffset() + row, count);
     }
     for (int i = 0; i < columns.size(); i++) {
       FileColumn column = columns.get(i);
@@ -184,7 +187,7 @@ final class ParquetReader implements FileReader {
                   count,
                   column.column().type().physical(),
                   () -> decode(column, row, () -> decoder.read(row, count)),
-                  decoder.isSelective()
+                  decoder.supportsSelectiveRead()
                       ? (chosen, selectedCount) ->
                           decode(column, row, () -> decoder.read(row, count, chosen, selectedCount))
                       : null);
@@ -233,6 +236,6 @@ final class ParquetReader implements FileReader {
   @Override
   public void close() throws IOException {
     memory.close();
-    groups.file().close();
+    selectedGroups.file().close();
   }
 }

@@ -36,9 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Opens readers for Parquet splits. A row group belongs to the split that contains its midpoint.
  */
 public final class ParquetReaders {
-  /**
-   * Estimated heap of the parsed footer for each column chunk and for each column of the schema.
-   */
+  /** Estimated heap bytes of a parsed footer, per column chunk and per schema column. */
   private static final long PARSED_CHUNK_BYTES = 700;
 
   private ParquetReaders() {}
@@ -75,7 +73,8 @@ public final class ParquetReaders {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
       ParquetInput input = new ParquetInput(stream, split.path(), split.fileLength());
       CachedFileSystem cache = fileSystem instanceof CachedFileSystem cached ? cached : null;
-      return FileColumns.fields(footer(input, cache, split).getFileMetaData().getSchema(), 0);
+      return FileColumns.fields(
+          getOrReadFooter(input, cache, split).getFileMetaData().getSchema(), 0);
     } catch (ParquetCryptoRuntimeException e) {
       throw encryptedFileError(split);
     }
@@ -86,7 +85,7 @@ public final class ParquetReaders {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
       ParquetInput input = new ParquetInput(stream, split.path(), split.fileLength());
       CachedFileSystem cache = fileSystem instanceof CachedFileSystem cached ? cached : null;
-      return footer(input, cache, split).getBlocks().stream()
+      return getOrReadFooter(input, cache, split).getBlocks().stream()
           .mapToLong(BlockMetaData::getRowCount)
           .sum();
     } catch (ParquetCryptoRuntimeException e) {
@@ -108,7 +107,7 @@ public final class ParquetReaders {
       int batchSize,
       MemoryContext memory)
       throws IOException {
-    ParquetMetadata footer = restrictToSplit(footer(input, cache, split), split);
+    ParquetMetadata footer = restrictToSplit(getOrReadFooter(input, cache, split), split);
     FileMetaData metadata = footer.getFileMetaData();
     FileTimes times =
         split.isAlwaysGregorian() ? FileTimes.of(metadata).gregorian() : FileTimes.of(metadata);
@@ -173,12 +172,12 @@ public final class ParquetReaders {
   }
 
   /** Returns the parsed footer from the cache, or reads it. */
-  private static ParquetMetadata footer(
+  private static ParquetMetadata getOrReadFooter(
       ParquetInput input, @Nullable CachedFileSystem cache, Split split) throws IOException {
     if (cache != null && cache.footer() instanceof ParquetMetadata cachedFooter) {
       return cachedFooter;
     }
-    ParquetMetadata footer = read(input, split);
+    ParquetMetadata footer = readFooter(input, split);
     if (footer.getFileMetaData().getEncryptionType() != EncryptionType.UNENCRYPTED) {
       throw encryptedFileError(split);
     }
@@ -216,7 +215,7 @@ public final class ParquetReaders {
     return start + (end - start) / 2;
   }
 
-  private static ParquetMetadata read(ParquetInput input, Split split) throws IOException {
+  private static ParquetMetadata readFooter(ParquetInput input, Split split) throws IOException {
     Exception problem;
     try {
       return FooterReader.read(input);

@@ -30,7 +30,7 @@ record ParquetSettings(CompressionCodecName codec, long rowGroupBytes, ParquetPr
   /**
    * Reads the settings.
    *
-   * @throws NyalaException NOT_SUPPORTED naming a property whose value is not valid
+   * @throws NyalaException NOT_SUPPORTED if a table property has an invalid value
    */
   static ParquetSettings of(StorageConfig config, WriteSpec write) {
     Map<String, String> properties =

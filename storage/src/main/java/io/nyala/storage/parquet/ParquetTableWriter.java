@@ -36,12 +36,15 @@ public final class ParquetTableWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(ParquetTableWriter.class);
   private static final int BATCH_ROWS = 1024;
 
-  /** Number of bytes of text after which the size of the row group is checked again. */
+  /**
+   * Approximate number of string bytes per column that are written between two checks of the row
+   * group size.
+   */
   private static final int BATCH_BYTES = 1 << 20;
 
   /**
-   * If less than this is left in an HDFS block, the rest of the block stays empty, so that no row
-   * group lies in two blocks.
+   * If fewer bytes than this remain in an HDFS block, the block is padded, so that the next row
+   * group does not span two blocks.
    */
   private static final int MAX_PADDING_BYTES = 8 << 20;
 
@@ -108,7 +111,7 @@ public final class ParquetTableWriter implements FileWriter {
   /**
    * Creates a file of an Iceberg table.
    *
-   * @param fields parallel to the columns of {@code write}
+   * @param fields the Iceberg field for each column of {@code write}, in the same order
    */
   public static ParquetTableWriter createForIceberg(
       FileSystem fileSystem,
@@ -157,7 +160,7 @@ public final class ParquetTableWriter implements FileWriter {
     }
   }
 
-  /** Gives the library a file that is open already. */
+  /** Adapts an already open stream to the output file interface of the Parquet library. */
   private record OpenOutputFile(FSDataOutputStream stream, long defaultBlockSize)
       implements OutputFile {
     @Override
@@ -177,7 +180,7 @@ public final class ParquetTableWriter implements FileWriter {
     }
   }
 
-  /** The library's objects for a row group that is not written yet. */
+  /** The Parquet library's buffers for the row group that is being filled. */
   private static final class PendingRowGroup {
     private final ColumnChunkPageWriteStore pages;
     private final ColumnWriteStore store;
@@ -210,9 +213,9 @@ public final class ParquetTableWriter implements FileWriter {
 
   @Override
   public void write(RowColumn[] input, int[] rowNumbers, int count) throws IOException {
-    int most = rowsPerWrite(input, rowNumbers, count);
-    for (int from = 0; from < count; from += most) {
-      int size = Math.min(most, count - from);
+    int maxRows = rowsPerWrite(input, rowNumbers, count);
+    for (int from = 0; from < count; from += maxRows) {
+      int size = Math.min(maxRows, count - from);
       PendingRowGroup open = group;
       if (open == null) {
         open = new PendingRowGroup(settings, schema);
@@ -234,8 +237,8 @@ public final class ParquetTableWriter implements FileWriter {
   }
 
   /**
-   * Returns how many rows to pass to the library at once. There are fewer if one of them may have a
-   * long text.
+   * Returns how many rows to pass to the library at once. The number is lower if the rows contain
+   * long strings.
    */
   private static int rowsPerWrite(RowColumn[] input, int[] rowNumbers, int count) {
     int longest = 1;
@@ -285,10 +288,11 @@ public final class ParquetTableWriter implements FileWriter {
   @Override
   public void abandon() {
     try {
-      file.abort(); // first, so that the library cannot write the data that it still holds
+      // Abort before closing the stream, so that the library cannot write its buffered data.
+      file.abort();
       stream.close();
     } catch (IOException | RuntimeException e) {
-      // harmless: the file is deleted together with its directory
+      // The failure can be ignored, because the caller deletes abandoned files.
       LOG.debug("Closing {} failed", path, e);
     }
   }

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the pages of one row group. If they are too large for the query's memory, and the file has
  * page offsets, the row group is read in several sections of rows. Dictionaries are read again for
- * each section. Nested columns are read completely with the first section, because the rows in
- * their pages are unknown until the pages are decoded. Columns that an earlier reader has cached in
- * decoded form are not read. Blocks on HDFS.
+ * each section. Nested columns are read completely with the first section, because their row
+ * boundaries are unknown until their pages are decoded. Columns that an earlier reader has cached
+ * in decoded form are not read. Blocks on HDFS.
  */
 final class RowGroupReader {
   /**
@@ -51,7 +51,7 @@ final class RowGroupReader {
   private final @Nullable CachedFileSystem cache;
   private final @Nullable ColumnRows[] cachedColumns;
   private final @Nullable ColumnRows[] nestedColumns;
-  private boolean nestedRead;
+  private boolean areNestedColumnsRead;
   private long nestedBytes;
   private long heldBytes; // heap bytes of the section that is being read
   private long bytesRead;
@@ -89,7 +89,7 @@ final class RowGroupReader {
   }
 
   /**
-   * Rows whose pages are in memory.
+   * A part of the row group whose pages have been read into memory.
    *
    * @param decoders one for each column; null if the file does not have the column
    * @param bytes memory of the section, including the nested columns, which all sections share
@@ -156,12 +156,13 @@ final class RowGroupReader {
   }
 
   /**
-   * Divides the rows into sections. A section has at least as many bytes of values as of
-   * dictionaries, because dictionaries are read for each section.
+   * Divides the rows into sections that fit the memory budget. Dictionaries are read again for each
+   * section, so the size limit for a section's values is never set below the size of the
+   * dictionaries.
    */
   private void divideIntoSections(RowRanges rows, long budget) {
-    long dictionaries = flatBytes(0);
-    long values = flatBytes(rows.rowCount()) - dictionaries;
+    long dictionaries = estimateFlatColumnBytes(0);
+    long values = estimateFlatColumnBytes(rows.rowCount()) - dictionaries;
     long maxSectionBytes = Math.max(1, Math.max(budget - dictionaries, dictionaries));
     long count = Math.min(rows.rowCount() / MIN_SECTION_ROWS, values / maxSectionBytes + 1);
     if (count <= 1 || !hasPageOffsets()) {
@@ -202,7 +203,7 @@ final class RowGroupReader {
   }
 
   /** Returns the approximate size in the file of {@code rows} rows, without nested columns. */
-  private long flatBytes(long rows) {
+  private long estimateFlatColumnBytes(long rows) {
     double rowFraction = (double) rows / block.getRowCount();
     long bytes = 0;
     for (int i = 0; i < columns.size(); i++) {
@@ -236,11 +237,12 @@ final class RowGroupReader {
   /** Reads the next section. Its memory is charged in addition to that of earlier sections. */
   Section next() throws IOException {
     RowRanges rows = sections.element();
-    long expected = flatBytes(rows.rowCount()) + (nestedRead ? 0 : nestedChunkBytes());
+    long expected =
+        estimateFlatColumnBytes(rows.rowCount()) + (areNestedColumnsRead ? 0 : nestedChunkBytes());
     memory.reserve(expected);
     long before = nestedBytes; // already charged with the first section
     heldBytes = 0;
-    if (!nestedRead) {
+    if (!areNestedColumnsRead) {
       readNested();
     }
     @Nullable ColumnRows[] decoders = nestedColumns.clone();
@@ -271,7 +273,7 @@ final class RowGroupReader {
           nesting == null ? null : readNestedColumn(nesting, columns.get(i).leaves());
     }
     nestedBytes = heldBytes;
-    nestedRead = true;
+    areNestedColumnsRead = true;
   }
 
   private ColumnRows readFlatColumn(FileColumn column, RowRanges rows) throws IOException {
@@ -296,7 +298,10 @@ final class RowGroupReader {
         : decoder;
   }
 
-  /** Returns the approximate heap size of a column after it was decoded and packed. */
+  /**
+   * Returns the approximate heap size of a column after it has been decoded and packed for the
+   * cache.
+   */
   private static long decodedBytes(FileColumn column, ColumnChunkMetaData chunk) {
     return column.column().type().physical() == PhysicalKind.BYTES
         ? 2L * Integer.BYTES * chunk.getValueCount() + chunk.getTotalUncompressedSize()
@@ -334,13 +339,13 @@ final class RowGroupReader {
    * Returns the number of rows for a batch of the scan's columns, see {@link
    * MemoryContext#batchRows}.
    */
-  int batchRows(int maxSectionBytes) {
+  int batchRows(int maxRows) {
     long bytes =
         columns.stream()
             .flatMap(column -> column.leaves().stream())
             .mapToLong(leaf -> chunk(leaf).getTotalUncompressedSize())
             .sum();
-    return memory.batchRows(maxSectionBytes, bytes, block.getRowCount());
+    return memory.batchRows(maxRows, bytes, block.getRowCount());
   }
 
   /** Returns the number of bytes read from the file so far. */

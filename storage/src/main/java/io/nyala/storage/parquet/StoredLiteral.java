@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A literal converted to the form in which a file's column stores its values.
  *
- * @param exact false if the column cannot have the literal's value, so that {@code value} is the
- *     next lower value that it can have
+ * @param exact false if the column cannot represent the literal exactly; {@code value} is then the
+ *     literal rounded down
  */
 record StoredLiteral(Comparable<?> value, boolean exact) {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -93,8 +93,7 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
         System.arraycopy(digits, 0, bytes, length - digits.length, digits.length);
         yield new StoredLiteral(Binary.fromConstantByteArray(bytes), exact);
       }
-      // equal decimals of type BINARY may have different numbers of leading bytes, so they cannot
-      // be compared as bytes
+      // Equal BINARY decimals can have different lengths, so they cannot be compared as bytes.
       default -> null;
     };
   }
@@ -129,8 +128,8 @@ record StoredLiteral(Comparable<?> value, boolean exact) {
   }
 
   /**
-   * Converts a string literal. For a VARCHAR column the literal must be shorter than the column,
-   * because longer values of the file are truncated when they are read.
+   * Converts a string literal. For a VARCHAR column the literal must be shorter than the declared
+   * length, because longer values in the file are truncated when they are read.
    */
   private static @Nullable StoredLiteral ofString(DataType tableType, Object literal) {
     if (!(literal instanceof String text)) {

@@ -26,9 +26,9 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the numbers and bytes of a file to vectors of the type that {@link FileTypes} gives for
- * the column. Handles all representations of decimals and timestamps, unsigned numbers, and dates
- * of the Julian calendar.
+ * Converts the physical values of a Parquet column to its logical type, as {@link FileTypes}
+ * determines it. Handles all representations of decimals and timestamps, unsigned numbers, and
+ * dates of the Julian calendar.
  */
 final class StoredValues {
   private static final VarHandle BIG_ENDIAN_LONGS =
@@ -41,7 +41,7 @@ final class StoredValues {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final long SECONDS_PER_DAY = 86_400;
 
-  /** Julian day number of 1970-01-01, as INT96 timestamps count days. */
+  /** Julian day number of 1970-01-01. INT96 timestamps store their date as a Julian day number. */
   static final int JULIAN_EPOCH = 2_440_588;
 
   private StoredValues() {}
@@ -66,8 +66,8 @@ final class StoredValues {
     }
     if (stored.kind() == TypeKind.TIMESTAMP
         && column.getLogicalTypeAnnotation() instanceof TimestampLogicalTypeAnnotation timestamp) {
-      // Whether the values are adjusted to UTC does not matter: Hive shows instants in the zone of
-      // its server, and Nyala always uses UTC for that zone.
+      // The column's isAdjustedToUTC flag can be ignored. Hive converts instants to its server's
+      // time zone, and for Nyala that zone is always UTC.
       LegacyLocalTime clock = new LegacyLocalTime(times.zone());
       return times.hybridTimes()
           ? vector ->
@@ -90,7 +90,7 @@ final class StoredValues {
   }
 
   /**
-   * Converts unscaled values of any length, high bytes first.
+   * Converts big-endian unscaled decimals of any length.
    *
    * @param wide whether the column's type has 128 bits; numbers that need more become NULL
    */
@@ -131,7 +131,10 @@ final class StoredValues {
         : (long) BIG_ENDIAN_LONGS.get(data, start + length - 2 * Long.BYTES);
   }
 
-  /** Returns whether the bytes before the last 16 contain more than the sign. */
+  /**
+   * Returns whether the number needs more than 128 bits, which is the case if the bytes before the
+   * last 16 are not just a sign extension.
+   */
   private static boolean exceeds128Bits(long highBits, byte[] data, int start, int length) {
     for (int i = start; i < start + length - 2 * Long.BYTES; i++) {
       if (data[i] != highBits >> 63) {
@@ -254,10 +257,7 @@ final class StoredValues {
     return vector;
   }
 
-  /**
-   * Converts unsigned numbers. Numbers that use the highest of 64 bits are too large for any
-   * integer type of SQL.
-   */
+  /** Converts unsigned integers to BIGINT. Values of 2^63 or more do not fit and become NULL. */
   private static FlatVector convertUnsigned(LongVector vector, PrimitiveTypeName type) {
     long[] values = vector.values();
     if (type == PrimitiveTypeName.INT32) {

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
  */
 public final class BucketFileNames {
   /**
-   * Parameter of tables whose buckets were altered after files had been written, and of partitions
-   * whose buckets differ from the table's. The bucket numbers in their file names are not reliable.
+   * A table or partition parameter that marks the bucket numbers in file names as unreliable. It is
+   * set on a table whose bucketing was altered after files had been written, and on a partition
+   * whose bucketing differs from the table's.
    */
   public static final String BUCKETS_ALTERED = "nyala.buckets.altered";
 
@@ -38,9 +39,9 @@ public final class BucketFileNames {
   }
 
   /**
-   * Returns whether the table's metadata allows relying on file names. The table must have Hive's
-   * bucketing version 2, must not be written by Spark, and its buckets must not have been altered
-   * after files were written.
+   * Returns whether the table's metadata permits using the bucket numbers in file names. The table
+   * must have Hive's bucketing version 2, must not be written by Spark, and its buckets must not
+   * have been altered after files were written.
    */
   public static boolean trusts(TableSnapshot table) {
     return table.buckets().isPresent()
@@ -50,8 +51,9 @@ public final class BucketFileNames {
   }
 
   /**
-   * Returns whether the name of every file of a partition contains a bucket number of the table. If
-   * a single file has another name, no bucket number of the partition is reliable.
+   * Returns whether the bucket numbers in a partition's file names are reliable. Every file name
+   * must contain a valid bucket number, and the partition must not have the parameter {@link
+   * #BUCKETS_ALTERED}.
    *
    * @param table a table that is {@linkplain #trusts trusted}
    */

@@ -25,7 +25,7 @@ public record DataFile(
     blocks = List.copyOf(blocks);
   }
 
-  /** Returns the file that a listing has found. */
+  /** Creates an instance from an entry of a directory listing. */
   public static DataFile of(LocatedFileStatus status) throws IOException {
     List<Block> blocks = new ArrayList<>();
     for (BlockLocation location : status.getBlockLocations()) {
@@ -60,7 +60,10 @@ public record DataFile(
     return name.startsWith("_") || name.startsWith(".");
   }
 
-  /** Returns a copy for the splits of a file to which other processes may still append. */
+  /**
+   * Returns a copy that is marked as growing, which means that other processes may still append to
+   * the file.
+   */
   public DataFile asGrowing() {
     return asGrowing(length);
   }
@@ -86,7 +89,10 @@ public record DataFile(
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** Where a range of the file is stored; {@code racks} is parallel to {@code hosts}. */
+  /**
+   * The location of one HDFS block of the file. {@code racks} contains the rack of each host in
+   * {@code hosts}.
+   */
   public record Block(long offset, long length, List<String> hosts, List<String> racks) {
     public Block {
       hosts = List.copyOf(hosts);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Hive escapes directory names.
  */
 public final class PartitionNames {
-  /** The directory value of NULL and of the empty string. */
+  /** The partition value that represents NULL and the empty string in directory names. */
   public static final String DEFAULT_PARTITION = "__HIVE_DEFAULT_PARTITION__";
 
   private static final String ESCAPED_CHARACTERS = "\"#%'*/:=?\\{[]^\u007f";
@@ -39,7 +39,10 @@ public final class PartitionNames {
     return escaped.toString();
   }
 
-  /** Reverses {@link #escape}. A percent sign that does not begin a valid escape stays. */
+  /**
+   * Reverses {@link #escape}. A percent sign that does not begin a valid escape sequence is left
+   * unchanged.
+   */
   public static String unescape(String element) {
     if (element.indexOf('%') < 0) {
       return element;

@@ -1,6 +1,7 @@
 /**
- * Names and values of partitions, and names of buckets and data files, as Hive writes them. Read
- * {@link io.nyala.storage.partition.PartitionNames} first.
+ * Builds and parses partition names, partition values and bucket file names in Hive's formats, and
+ * describes the data files of a partition. Read {@link io.nyala.storage.partition.PartitionNames}
+ * first.
  */
 @NullMarked
 package io.nyala.storage.partition;

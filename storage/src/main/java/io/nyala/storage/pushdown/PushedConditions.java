@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the pushed-down conditions of a scan into the condition type of a file format. The
- * result selects at least the rows that the conditions select. A condition that the format cannot
- * express is left out, if it is an operand of AND. Leaving out an operand of OR or NOT would lose
- * rows, so the whole OR or NOT is left out instead.
+ * result selects a superset of the matching rows. An operand of AND is left out if the format
+ * cannot express it. Leaving out an operand of OR or NOT would lose rows, so the whole OR or NOT is
+ * left out instead.
  *
  * @param <P> the format's condition type
  */

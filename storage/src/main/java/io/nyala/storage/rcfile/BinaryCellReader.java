@@ -15,9 +15,9 @@ import java.util.List;
 import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
 /**
- * Decodes the values of LazyBinaryColumnarSerDe; Hive's {@code LazyBinarySerDe} defines the bytes.
- * A value without bytes is NULL. Strings and nested values have a length prefix only if they are
- * part of another value. Not thread-safe.
+ * Decodes the values of LazyBinaryColumnarSerDe, which use the encoding of Hive's {@code
+ * LazyBinarySerDe}. A value of length 0 is NULL. Strings and nested values have a length prefix
+ * only if they are part of another value. Not thread-safe.
  */
 final class BinaryCellReader {
   /**
@@ -26,7 +26,7 @@ final class BinaryCellReader {
    */
   static final byte EMPTY_STRING = (byte) 0xbf;
 
-  /** Limit for the bits above the lowest 31 of a timestamp's seconds; about 500,000 years. */
+  /** Upper limit for a timestamp's seconds shifted right by 31 bits; about 500,000 years. */
   private static final long MAX_HIGH_SECONDS = 1 << 13;
 
   private static final int MAX_DECIMAL_BYTES = 17;
@@ -129,9 +129,10 @@ final class BinaryCellReader {
   }
 
   /**
-   * Decodes a timestamp. It begins with the lowest 31 bits of the seconds. If the highest bit is
-   * set, the nanoseconds follow with their digits reversed. If the nanoseconds are stored inverted
-   * (negative), the higher bits of the seconds follow too.
+   * Decodes a timestamp. The first four bytes contain the lowest 31 bits of the seconds. If their
+   * highest bit is set, a varint follows with the nanoseconds, whose decimal digits are reversed.
+   * If that varint is negative, it is the bitwise complement of the value, and a second varint
+   * follows with the higher bits of the seconds.
    */
   private void decodeTimestamp(FlatVectorBuilder target, int row) {
     long first = in.readNumber(Integer.BYTES);
@@ -159,7 +160,10 @@ final class BinaryCellReader {
     return reversed;
   }
 
-  /** Decodes an ARRAY or MAP: the count, a bit for each part that is not NULL, and these parts. */
+  /**
+   * Decodes an ARRAY or MAP. The encoding consists of the element count, a bitmap that marks the
+   * non-NULL elements (or keys and values), and the non-NULL values themselves.
+   */
   private void decodeArrayOrMap(List<DataType> types, FlatVectorBuilder target, int row) {
     long parts = (long) in.readCount() * types.size();
     int bits = in.skip((parts + 7) / 8);
@@ -187,7 +191,10 @@ final class BinaryCellReader {
     in.skip(in.remaining());
   }
 
-  /** Decodes a UNIONTYPE: the tag, and the member unless it is NULL. The first child is the tag. */
+  /**
+   * Decodes a UNIONTYPE. The encoding consists of the tag, followed by the member's value unless it
+   * is NULL. The tag is stored in child 0 of the target.
+   */
   private void decodeUnion(List<DataType> types, FlatVectorBuilder target, int row) {
     long tag = in.readNumber(1);
     require(tag >= 0 && tag < types.size() - 1, "the tag of a union is invalid");

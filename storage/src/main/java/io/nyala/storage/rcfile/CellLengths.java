@@ -5,8 +5,9 @@ import io.nyala.storage.sequence.WritableCursor;
 import java.util.Arrays;
 
 /**
- * Decodes the lengths of a column's values in a row group. A number that is not negative is a
- * length; a negative number n repeats the length before it {@code ~n} times. Not thread-safe.
+ * Decodes the lengths of a column's values in a row group. The lengths are run-length encoded. A
+ * non-negative number is a length. A negative number n repeats the previous length {@code ~n}
+ * times. Not thread-safe.
  */
 final class CellLengths {
   private final WritableCursor in = new WritableCursor();
@@ -15,9 +16,10 @@ final class CellLengths {
   private long repeats;
 
   /**
-   * Begins a row group. A column without lengths was emptied by Hive's TRUNCATE COLUMNS.
+   * Begins a row group. A column can have no lengths at all if Hive's TRUNCATE COLUMNS has emptied
+   * it.
    *
-   * @throws DamagedRecordException if the lengths do not add up to the rows and bytes
+   * @throws DamagedRecordException if the lengths do not match the row count or the byte count
    */
   void begin(byte[] key, int start, int end, int rows, int bytes) {
     absent = start == end;

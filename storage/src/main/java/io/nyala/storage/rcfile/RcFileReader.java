@@ -30,10 +30,11 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the row groups in a split of an RC file. A row group begins with a key, which has the sizes
- * of the columns and the lengths of their values. The columns follow, each compressed separately.
- * Only the projected columns are read. Columns are matched by position, and a column that the file
- * lacks is NULL. Values are decoded when they are first used, by the thread that uses them.
+ * Reads the row groups in a split of an RC file. A row group begins with a header, which the format
+ * calls the key. It contains the sizes of the columns and the lengths of their values. The columns
+ * follow, each compressed separately. Only the projected columns are read. Columns are matched by
+ * position, and a column that the file lacks is NULL. Values are decoded when they are first used,
+ * by the thread that uses them.
  */
 public final class RcFileReader implements FileReader {
   static final String COLUMN_COUNT_KEY = "hive.io.rcfile.column.number";
@@ -47,7 +48,7 @@ public final class RcFileReader implements FileReader {
   private final int batchSize;
   private final ZoneId zone;
 
-  /** How values are written as text; null for LazyBinaryColumnarSerDe. */
+  /** The text layout of the values for ColumnarSerDe; null for LazyBinaryColumnarSerDe. */
   private final @Nullable TextLayout textLayout;
 
   /** For each column of the file, its position among the projected columns, or -1. */
@@ -177,7 +178,9 @@ public final class RcFileReader implements FileReader {
     rowGroupCount++;
   }
 
-  /** Reads the sizes of the columns and returns the number of rows. */
+  /**
+   * Parses the row group's key (its header with the column sizes), and returns the number of rows.
+   */
   private int readKey() {
     WritableCursor cursor = new WritableCursor();
     cursor.reset(key.array(), 0, key.size());

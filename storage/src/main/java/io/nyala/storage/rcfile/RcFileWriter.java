@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 public final class RcFileWriter implements FileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RcFileWriter.class);
 
-  /** Bytes of a row group; the default of Hive's {@code hive.io.rcfile.record.buffer.size}. */
+  /**
+   * Target size of a row group in bytes. It equals the default of Hive's {@code
+   * hive.io.rcfile.record.buffer.size}.
+   */
   private static final int GROUP_BYTES = 4 << 20;
 
   private final FSDataOutputStream file;
@@ -175,7 +178,8 @@ public final class RcFileWriter implements FileWriter {
 
   @Override
   public long bufferBytes() {
-    long bytes = bytesInGroup; // Compression makes a copy of the row group.
+    // Counts the row group twice, because compression makes a copy of it.
+    long bytes = bytesInGroup;
     for (BufferedCells column : cells) {
       bytes += (long) column.values.array().length + column.lengths.array().length;
     }

@@ -14,7 +14,10 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream
 
 /** Compresses records and blocks so that Hadoop's codecs can read them. Not thread-safe. */
 final class RecordCompressor implements AutoCloseable {
-  /** Size of a block of Snappy, LZ4 and LZO. It must fit in the 64 KB buffer of the LZO codec. */
+  /**
+   * Uncompressed block size for Snappy, LZ4 and LZO. It must fit in the 64 KB buffer of the LZO
+   * codec.
+   */
   private static final int BLOCK_BYTES = 48 << 10;
 
   private final HadoopCodec codec;

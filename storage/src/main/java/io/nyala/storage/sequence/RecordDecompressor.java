@@ -42,7 +42,7 @@ final class RecordDecompressor implements AutoCloseable {
   /**
    * Replaces the bytes of the target by the decompressed source.
    *
-   * @throws DamagedRecordException for damaged data, and if more than {@code limit} bytes result
+   * @throws DamagedRecordException for damaged data, and if the result exceeds {@code limit} bytes
    */
   void decompress(FileBytes source, FileBytes target, int limit) {
     target.reset();
@@ -94,8 +94,8 @@ final class RecordDecompressor implements AutoCloseable {
   }
 
   /**
-   * Decompresses the blocks of Hadoop's {@code BlockCompressorStream}. Each has its decompressed
-   * length, followed by chunks that begin with their compressed lengths.
+   * Decompresses the blocks of Hadoop's {@code BlockCompressorStream}. Each block consists of its
+   * decompressed length and one or more chunks. Each chunk begins with its compressed length.
    */
   private void decompressBlocks(FileBytes source, FileBytes target, int limit) {
     frames.reset(source.array(), 0, source.size());

@@ -22,7 +22,10 @@ public final class SequenceRecords {
   /** Bytes of records between two sync markers. */
   private static final int SYNC_INTERVAL_BYTES = 64 << 10;
 
-  /** Bytes of values in a block; the default of Hadoop's {@code io.seqfile.compress.blocksize}. */
+  /**
+   * Target size of the values in a block, in bytes. It equals the default of Hadoop's {@code
+   * io.seqfile.compress.blocksize}.
+   */
   private static final int BLOCK_BYTES = 1_000_000;
 
   private final SyncedOutput out;

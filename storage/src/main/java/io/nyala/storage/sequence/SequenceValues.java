@@ -20,7 +20,7 @@ public final class SequenceValues {
   private final WritableCursor lengths = new WritableCursor();
   private final WritableCursor values = new WritableCursor();
   private final WritableCursor value = new WritableCursor();
-  private int leftInBlock;
+  private int valuesLeftInBlock;
 
   /**
    * Creates a reader.
@@ -85,14 +85,14 @@ public final class SequenceValues {
   }
 
   private boolean nextInBlock() throws IOException {
-    while (leftInBlock == 0) {
+    while (valuesLeftInBlock == 0) {
       if (lengths.remaining() > 0 || values.remaining() > 0) {
         throw new DamagedRecordException("it has more values than it declares");
       }
       if (!in.nextRecord()) {
         return false;
       }
-      leftInBlock = in.readCount();
+      valuesLeftInBlock = in.readCount();
       in.skip(in.readCount()); // the lengths of the keys
       in.skip(in.readCount()); // the keys
       in.readData(in.readCount(), lengthBytes, Integer.MAX_VALUE);
@@ -100,7 +100,7 @@ public final class SequenceValues {
       lengths.reset(lengthBytes.array(), 0, lengthBytes.size());
       values.reset(valueBytes.array(), 0, valueBytes.size());
     }
-    leftInBlock--;
+    valuesLeftInBlock--;
     int start = values.skip(lengths.readCount());
     value.reset(values.data(), start, values.position());
     return true;

@@ -15,11 +15,12 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a split of a sequence file or RC file. Such a file has a header, and records with sync
- * markers between some of them. A split contains the records that follow each sync marker that
- * begins in the split. The first split also contains the records between the header and the first
- * marker. Every length is checked against the rest of the file before anything is allocated.
- * Methods throw {@link DamagedRecordException}. Not thread-safe.
+ * Reads a split of a sequence file or RC file. These files consist of a header and records, with
+ * occasional sync markers between the records. A split contains all records whose preceding sync
+ * marker begins within the split. The first split also contains the records between the header and
+ * the first marker. Every length is checked against the rest of the file before anything is
+ * allocated. The read methods throw {@link DamagedRecordException} for damaged data. Not
+ * thread-safe.
  */
 public final class SyncedInput implements Closeable {
   /**
@@ -54,8 +55,8 @@ public final class SyncedInput implements Closeable {
    * Reads the header and moves to the first record of the split. The caller closes the file if this
    * fails.
    *
-   * @param maxLineBytes longest line of a text file; a record, block or column may have four times
-   *     as many bytes
+   * @param maxLineBytes the configured size limit for a line of text. The limit for a record, block
+   *     or column is four times this value, but at most 512 MiB
    * @throws NyalaException CORRUPT_FILE, or NOT_SUPPORTED for an unknown codec
    */
   public SyncedInput(FSDataInputStream file, Split split, int maxLineBytes) throws IOException {
@@ -272,7 +273,10 @@ public final class SyncedInput implements Closeable {
     return new DamagedRecordException("the file ends within it");
   }
 
-  /** Advances by a few bytes and returns their position in the buffer. */
+  /**
+   * Consumes {@code length} bytes, refilling the buffer if needed. Returns the position of the
+   * first of them in the buffer.
+   */
   private int consume(int length) throws IOException {
     if (length > bufferedBytes - position) {
       requireRemaining(length);

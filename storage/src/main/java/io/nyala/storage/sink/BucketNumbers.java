@@ -16,32 +16,32 @@ import java.util.List;
 /** Computes Hive's bucket number of each row, for bucketing version 2. Not thread-safe. */
 public final class BucketNumbers {
   private final List<DataType> types;
-  private final int count;
+  private final int bucketCount;
   private final HashScratch scratch = new HashScratch();
 
   /**
-   * Creates a computation for one table.
+   * Creates an instance for the bucketing scheme of one table.
    *
    * @param types types of the bucket columns, in their order
-   * @param count number of buckets
+   * @param bucketCount number of buckets
    */
-  public BucketNumbers(List<DataType> types, int count) {
+  public BucketNumbers(List<DataType> types, int bucketCount) {
     this.types = List.copyOf(types);
-    this.count = count;
+    this.bucketCount = bucketCount;
   }
 
   /** Writes the bucket number of each row, 0 to count - 1, to {@code buckets}. */
   public void number(RowColumn[] columns, int size, int[] buckets) {
     Arrays.fill(buckets, 0, size, 0);
     for (int i = 0; i < columns.length; i++) {
-      add(types.get(i), columns[i], size, buckets);
+      addColumnHashes(types.get(i), columns[i], size, buckets);
     }
     for (int row = 0; row < size; row++) {
-      buckets[row] = (buckets[row] & Integer.MAX_VALUE) % count;
+      buckets[row] = (buckets[row] & Integer.MAX_VALUE) % bucketCount;
     }
   }
 
-  private void add(DataType type, RowColumn column, int size, int[] hashes) {
+  private void addColumnHashes(DataType type, RowColumn column, int size, int[] hashes) {
     for (int row = 0; row < size; row++) {
       int position = column.position(row);
       int hash = column.values().isNull(position) ? 0 : hash(type, column, position);
@@ -67,7 +67,7 @@ public final class BucketNumbers {
         BytesVector bytes = (BytesVector) column.values();
         yield HiveHashes.ofText(bytes.data(), bytes.starts()[position], bytes.lengths()[position]);
       }
-      case DECIMAL -> decimal((DecimalType) type, column, position);
+      case DECIMAL -> hashDecimal((DecimalType) type, column, position);
       case TIMESTAMP, TIMESTAMPLOCALTZ, INTERVAL_DAY_TIME -> {
         TimestampVector times = (TimestampVector) column.values();
         yield HiveHashes.ofTimestamp(times.seconds()[position], times.nanos()[position], scratch);
@@ -77,7 +77,7 @@ public final class BucketNumbers {
     };
   }
 
-  private int decimal(DecimalType type, RowColumn column, int position) {
+  private int hashDecimal(DecimalType type, RowColumn column, int position) {
     if (column.values() instanceof LongVector longs) {
       long value = longs.values()[position];
       return HiveHashes.ofDecimal(value >> 63, value, type.scale(), scratch);

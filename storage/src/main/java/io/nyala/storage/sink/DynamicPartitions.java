@@ -32,21 +32,21 @@ import org.jspecify.annotations.Nullable;
 final class DynamicPartitions {
   private final String staticPartition;
   private final List<Column> columns;
-  private final int limit;
+  private final int maxPartitions;
   private final List<Partition> partitions = new ArrayList<>();
-  // hash table with open addressing; contains partition numbers + 1
-  private int[] table = new int[64];
+  // Open-addressing hash table. An entry is a partition number plus 1, or 0 if it is empty.
+  private int[] hashTable = new int[64];
 
   /**
-   * Creates an empty numbering.
+   * Creates an instance that has not seen any rows yet.
    *
-   * @param staticPartition leading {@code key=value} elements that the statement fixes; may be
-   *     empty
+   * @param staticPartition the leading {@code key=value} elements, which the statement specifies as
+   *     constants; may be empty
    */
-  DynamicPartitions(String staticPartition, List<Column> columns, int limit) {
+  DynamicPartitions(String staticPartition, List<Column> columns, int maxPartitions) {
     this.staticPartition = staticPartition;
     this.columns = columns;
-    this.limit = limit;
+    this.maxPartitions = maxPartitions;
     if (columns.isEmpty()) {
       partitions.add(
           new Partition(
@@ -61,9 +61,11 @@ final class DynamicPartitions {
   /**
    * One partition.
    *
-   * @param name escaped as in Hive's directory names, including the static columns
+   * @param name the partition name with its static and dynamic columns, escaped as in Hive's
+   *     directory names
    * @param values the unescaped values of {@code name}
-   * @param key the dynamic values in the form in which rows are compared with them
+   * @param key the values of the dynamic columns, prepared for comparison with rows (strings are
+   *     byte arrays)
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Partition(
@@ -94,20 +96,20 @@ final class DynamicPartitions {
     int previous = -1;
     for (int row = 0; row < size; row++) {
       if (previous < 0 || !matches(partitions.get(previous), keys, row)) {
-        previous = find(keys, row);
+        previous = findOrAdd(keys, row);
       }
       numbers[row] = previous;
     }
   }
 
-  private int find(RowColumn[] keys, int row) {
+  private int findOrAdd(RowColumn[] keys, int row) {
     int hash = hash(keys, row);
-    int mask = table.length - 1;
+    int mask = hashTable.length - 1;
     int slot = hash & mask;
-    while (table[slot] != 0) {
-      Partition candidate = partitions.get(table[slot] - 1);
+    while (hashTable[slot] != 0) {
+      Partition candidate = partitions.get(hashTable[slot] - 1);
       if (candidate.hash() == hash && matches(candidate, keys, row)) {
-        return table[slot] - 1;
+        return hashTable[slot] - 1;
       }
       slot = (slot + 1) & mask;
     }
@@ -115,12 +117,12 @@ final class DynamicPartitions {
   }
 
   private int add(int hash, int slot, RowColumn[] keys, int row) {
-    if (partitions.size() >= limit) {
+    if (partitions.size() >= maxPartitions) {
       throw new NyalaException(
           ErrorCode.TOO_MANY_PARTITIONS,
           "[Fatal Error] Number of dynamic partitions exceeded hive.exec.max.dynamic.partitions.pernode: one writing task met"
               + " more than "
-              + limit);
+              + maxPartitions);
     }
     Object[] key = new Object[keys.length];
     List<Literal> literals = new ArrayList<>();
@@ -129,7 +131,7 @@ final class DynamicPartitions {
     List<String> values = new ArrayList<>(PartitionNames.values(staticPartition));
     for (int i = 0; i < keys.length; i++) {
       Literal literal =
-          new Literal(columns.get(i).type(), value(columns.get(i).type(), keys[i], row));
+          new Literal(columns.get(i).type(), readValue(columns.get(i).type(), keys[i], row));
       literals.add(literal);
       key[i] =
           literal.value() != null && keys[i].values() instanceof BytesVector bytes
@@ -143,22 +145,22 @@ final class DynamicPartitions {
     String dynamic = PartitionNames.name(names, texts);
     String name = staticPartition.isEmpty() ? dynamic : staticPartition + "/" + dynamic;
     partitions.add(new Partition(hash, name, List.copyOf(values), literals, key));
-    table[slot] = partitions.size();
-    if (4 * partitions.size() > 3 * table.length) {
+    hashTable[slot] = partitions.size();
+    if (4 * partitions.size() > 3 * hashTable.length) {
       grow();
     }
     return partitions.size() - 1;
   }
 
   private void grow() {
-    table = new int[2 * table.length];
-    int mask = table.length - 1;
+    hashTable = new int[2 * hashTable.length];
+    int mask = hashTable.length - 1;
     for (int i = 0; i < partitions.size(); i++) {
       int slot = partitions.get(i).hash() & mask;
-      while (table[slot] != 0) {
+      while (hashTable[slot] != 0) {
         slot = (slot + 1) & mask;
       }
-      table[slot] = i + 1;
+      hashTable[slot] = i + 1;
     }
   }
 
@@ -197,36 +199,39 @@ final class DynamicPartitions {
     return true;
   }
 
-  private static boolean matches(@Nullable Object known, RowColumn key, int row) {
+  private static boolean matches(@Nullable Object partitionValue, RowColumn key, int row) {
     int position = key.position(row);
-    if (known == null || key.values().isNull(position)) {
-      return known == null && key.values().isNull(position);
+    if (partitionValue == null || key.values().isNull(position)) {
+      return partitionValue == null && key.values().isNull(position);
     }
     if (key.values() instanceof BytesVector bytes) {
-      byte[] expected = (byte[]) known;
+      byte[] expected = (byte[]) partitionValue;
       int start = bytes.starts()[position];
       return Arrays.equals(
           expected, 0, expected.length, bytes.data(), start, start + bytes.lengths()[position]);
     }
     if (key.values() instanceof LongVector longs) {
       long value = longs.values()[position];
-      return known instanceof Long number
+      return partitionValue instanceof Long number
           ? number == value
-          : known instanceof Boolean flag
+          : partitionValue instanceof Boolean flag
               ? flag == (value != 0)
-              : ((BigDecimal) known).unscaledValue().longValue() == value;
+              : ((BigDecimal) partitionValue).unscaledValue().longValue() == value;
     }
     if (key.values() instanceof DoubleVector doubles) {
-      return Double.compare((Double) known, doubles.values()[position]) == 0;
+      return Double.compare((Double) partitionValue, doubles.values()[position]) == 0;
     }
     if (key.values() instanceof TimestampVector times) {
-      return known.equals(new TimestampValue(times.seconds()[position], times.nanos()[position]));
+      return partitionValue.equals(
+          new TimestampValue(times.seconds()[position], times.nanos()[position]));
     }
     Decimal128Vector decimals = (Decimal128Vector) key.values();
-    return ((BigDecimal) known).unscaledValue().equals(wide(decimals, position));
+    return ((BigDecimal) partitionValue)
+        .unscaledValue()
+        .equals(toUnscaledValue(decimals, position));
   }
 
-  private static @Nullable Object value(DataType type, RowColumn key, int row) {
+  private static @Nullable Object readValue(DataType type, RowColumn key, int row) {
     int position = key.position(row);
     if (key.values().isNull(position)) {
       return null;
@@ -250,7 +255,7 @@ final class DynamicPartitions {
       return new TimestampValue(times.seconds()[position], times.nanos()[position]);
     }
     return new BigDecimal(
-        wide((Decimal128Vector) key.values(), position), ((DecimalType) type).scale());
+        toUnscaledValue((Decimal128Vector) key.values(), position), ((DecimalType) type).scale());
   }
 
   private static byte[] copy(BytesVector bytes, int position) {
@@ -258,7 +263,7 @@ final class DynamicPartitions {
     return Arrays.copyOfRange(bytes.data(), start, start + bytes.lengths()[position]);
   }
 
-  private static BigInteger wide(Decimal128Vector decimals, int position) {
+  private static BigInteger toUnscaledValue(Decimal128Vector decimals, int position) {
     byte[] bytes = new byte[16];
     for (int i = 0; i < 8; i++) {
       bytes[i] = (byte) (decimals.high()[position] >> (56 - 8 * i));

@@ -12,9 +12,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the files of one sink on I/O threads, several at a time. Completing a file takes little
- * CPU time but waits for DataNodes and the NameNode. A task on a pool thread never waits for
- * another task here. After a failure or {@link #stop}, waiting files are abandoned. Thread-safe.
+ * Completes (flushes and closes) the files of one sink on I/O threads, several at a time.
+ * Completing a file takes little CPU time but waits for DataNodes and the NameNode. Tasks never
+ * wait for each other, so they cannot deadlock the thread pool. After a failure or a call of {@link
+ * #stop}, the queued files are abandoned. Thread-safe.
  */
 final class FileCompletions {
   /** A file to be completed. */
@@ -27,14 +28,14 @@ final class FileCompletions {
   }
 
   private final Executor executor;
-  private final int limit;
+  private final int maxConcurrency;
   private final Object lock = new Object();
 
-  // guarded by lock
-  private final Queue<Task> waiting = new ArrayDeque<>();
-  private final List<WrittenFile> written = new ArrayList<>();
+  // The following fields are guarded by lock.
+  private final Queue<Task> queuedTasks = new ArrayDeque<>();
+  private final List<WrittenFile> completedFiles = new ArrayList<>();
   private final CompletableFuture<Void> allEnded = new CompletableFuture<>();
-  private int running;
+  private int runningCount;
   private long bufferBytes;
   private boolean closed;
   private boolean stopped;
@@ -43,14 +44,14 @@ final class FileCompletions {
   /**
    * Creates an empty queue.
    *
-   * @param limit number of files that are completed at a time
+   * @param maxConcurrency maximum number of files to complete concurrently
    */
-  FileCompletions(Executor executor, int limit) {
+  FileCompletions(Executor executor, int maxConcurrency) {
     this.executor = executor;
-    this.limit = limit;
+    this.maxConcurrency = maxConcurrency;
   }
 
-  /** Returns the heap bytes that incomplete files hold. */
+  /** Returns the heap bytes held by the writers of submitted files that are not complete yet. */
   long bufferBytes() {
     synchronized (lock) {
       return bufferBytes;
@@ -60,19 +61,19 @@ final class FileCompletions {
   /** Returns the number of incomplete files. */
   int pending() {
     synchronized (lock) {
-      return running + waiting.size();
+      return runningCount + queuedTasks.size();
     }
   }
 
   /** Completes a file in the background. */
   void submit(Task task) {
     synchronized (lock) {
-      waiting.add(task);
+      queuedTasks.add(task);
       bufferBytes += task.bufferBytes();
-      if (running >= limit) {
+      if (runningCount >= maxConcurrency) {
         return;
       }
-      running++;
+      runningCount++;
     }
     executor.execute(this::drain);
   }
@@ -81,12 +82,12 @@ final class FileCompletions {
   void run(Task task) throws IOException {
     WrittenFile file = task.finish().run();
     synchronized (lock) {
-      written.add(file);
+      completedFiles.add(file);
     }
   }
 
   /**
-   * Throws the first failure of a file, if there was one.
+   * Rethrows the first exception that occurred while completing a file, if any.
    *
    * @throws IOException the failure; it may also be a RuntimeException
    */
@@ -110,10 +111,10 @@ final class FileCompletions {
       Task task;
       boolean shouldAbandon;
       synchronized (lock) {
-        task = waiting.poll();
+        task = queuedTasks.poll();
         shouldAbandon = stopped || failure != null;
         if (task == null) {
-          running--;
+          runningCount--;
           break;
         }
       }
@@ -131,7 +132,7 @@ final class FileCompletions {
       synchronized (lock) {
         bufferBytes -= task.bufferBytes();
         if (file != null) {
-          written.add(file);
+          completedFiles.add(file);
         }
         if (failure == null) {
           failure = problem;
@@ -143,7 +144,7 @@ final class FileCompletions {
 
   private void signalIfAllEnded() {
     synchronized (lock) {
-      if (!closed || running > 0 || !waiting.isEmpty()) {
+      if (!closed || runningCount > 0 || !queuedTasks.isEmpty()) {
         return;
       }
     }
@@ -151,8 +152,8 @@ final class FileCompletions {
   }
 
   /**
-   * Ends the queue; nothing may be submitted afterwards. The returned future completes when no task
-   * is running any more, and never exceptionally.
+   * Closes the queue. No task may be submitted afterwards. The returned future completes when all
+   * tasks have ended. It never completes exceptionally.
    */
   CompletableFuture<Void> close() {
     synchronized (lock) {
@@ -162,7 +163,10 @@ final class FileCompletions {
     return allEnded;
   }
 
-  /** Abandons the waiting files. */
+  /**
+   * Causes the queued files to be abandoned instead of completed. Running tasks are not
+   * interrupted.
+   */
   void stop() {
     synchronized (lock) {
       stopped = true;
@@ -177,7 +181,7 @@ final class FileCompletions {
   List<WrittenFile> files() throws IOException {
     synchronized (lock) {
       rethrow();
-      return List.copyOf(written);
+      return List.copyOf(completedFiles);
     }
   }
 }

@@ -9,11 +9,12 @@ import java.util.OptionalInt;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Decides which files one sink writes in a partition, and which rows go into them. The files of a
- * partition are numbered; such a number is called a slot. Not thread-safe.
+ * Decides which files one sink writes in a partition, and which rows go into them. Each row is
+ * assigned to a slot, which is a numbered output within its partition, for example a bucket. A slot
+ * has at most one open file at a time. Not thread-safe.
  */
 interface FileLayout {
-  /** Slot of a row that goes into no file. */
+  /** The slot number of a row that is not written to any file. */
   int NO_SLOT = -1;
 
   /** Returns the number of slots. */
@@ -24,17 +25,20 @@ interface FileLayout {
    *
    * @param columns all columns of the batch
    * @param partitionOf the partition number of each row
-   * @return one or more arrays with the slot of each row; a row can go into several files
+   * @return arrays that each contain a slot for every row. There are several arrays if a row can be
+   *     written to several files
    */
   List<int[]> assign(RowColumn[] columns, int[] partitionOf, int size);
 
-  /** Returns the columns of a batch that the writer of a slot takes. */
+  /** Returns those columns of a batch that are written to the slot's file. */
   RowColumn[] columns(int slot, RowColumn[] all);
 
-  /** Returns the path of a slot's next file below the directory of the partition. */
+  /** Returns the path for the next file of a slot, relative to the partition directory. */
   String nextFileName(int slot);
 
-  /** Returns the bucket of the rows in a slot; empty if the file's name does not tell it. */
+  /**
+   * Returns the bucket number of a slot's files; empty if the file names do not identify a bucket.
+   */
   OptionalInt bucket(int slot);
 
   /**
@@ -56,7 +60,7 @@ interface FileLayout {
    */
   boolean hasOneFilePerSlot();
 
-  /** Returns the size at which a file is completed, so that its slot continues in a new file. */
+  /** Returns the file size in bytes at which the sink completes a file and starts a new one. */
   default long targetFileBytes() {
     return Long.MAX_VALUE;
   }
@@ -67,11 +71,15 @@ interface FileLayout {
   }
 
   /**
-   * Called after a file was completed. Unlike other methods, it runs on several threads at a time.
+   * Called after a file was completed. Unlike the other methods, this method can be called by
+   * several threads concurrently.
    */
   default void onCompleted(FileWriter writer) {}
 
-  /** Returns {@link SinkReport#icebergRecords}. Called after all files were completed. */
+  /**
+   * Returns the encoded descriptions of written files and deleted rows for {@link
+   * SinkReport#icebergRecords}. Called after all files were completed.
+   */
   default List<ByteString> icebergRecords() {
     return List.of();
   }

@@ -24,7 +24,10 @@ import io.nyala.storage.text.TextFileWriter;
 import java.util.concurrent.Executor;
 import org.apache.hadoop.conf.Configuration;
 
-/** Opens writers for files of every format that Nyala writes. One instance for each process. */
+/**
+ * Opens the sinks that write rows to tables, in any supported file format. There is one instance
+ * per process.
+ */
 public final class HdfsBatchSinkFactory implements BatchSinkFactory {
   private static final int BUCKETING_VERSION = 2;
 
@@ -35,7 +38,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
   /**
    * Creates a factory.
    *
-   * @param executor bounded; its threads block on HDFS
+   * @param executor a bounded thread pool for blocking HDFS calls
    */
   public HdfsBatchSinkFactory(Configuration hadoop, StorageConfig config, Executor executor) {
     this(new HdfsAccess(hadoop), config, executor);
@@ -94,7 +97,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
           case AVRO -> path -> AvroFileWriter.create(hdfs.fileSystem(path), write, path);
           case RCFILE -> path -> RcFileWriter.create(hdfs.fileSystem(path), write, path);
           case UNSUPPORTED ->
-              throw notWritable(write, "its format is " + write.storage().serdeLibrary());
+              throw notWritableError(write, "its format is " + write.storage().serdeLibrary());
         };
     return write.keyed().isPresent()
         ? new KeyedLayout(
@@ -108,21 +111,22 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
   }
 
   /**
-   * Checks everything that can be checked before a query runs. The coordinator calls this too.
+   * Checks that the table's properties, format, column types and bucketing are supported for
+   * writing. The coordinator also calls this method, before the query runs.
    *
-   * @throws NyalaException NOT_SUPPORTED naming the reason
+   * @throws NyalaException NOT_SUPPORTED if the table cannot be written
    */
   public static void requireWritable(WriteSpec write) {
     HiveProperty.requireWritable(
         write.table(),
         write.storage().withTableParameters(write.tableParameters()).serdeProperties());
     if (StorageFormats.isRegex(write.storage())) {
-      throw notWritable(write, "RegexSerDe can only read; write to a table of another format");
+      throw notWritableError(write, "RegexSerDe can only read; write to a table of another format");
     }
     for (Column column : write.columns()) {
       if (column.type().kind() == TypeKind.UNSUPPORTED
           || !write.storage().kind().supports(column.type())) {
-        throw notWritable(
+        throw notWritableError(
             write, "column " + column.name() + " has the type " + column.type().hiveName());
       }
     }
@@ -131,18 +135,18 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
         .ifPresent(
             buckets -> {
               if (buckets.version() != BUCKETING_VERSION) {
-                throw notWritable(
+                throw notWritableError(
                     write, "its bucketing_version is " + buckets.version() + ", not 2");
               }
             });
   }
 
-  private static NyalaException notWritable(WriteSpec write, String reason) {
+  private static NyalaException notWritableError(WriteSpec write, String reason) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED, "Table " + write.table() + " cannot be written: " + reason);
   }
 
-  /** Returns whether a file name is one that the given query has written. */
+  /** Returns whether the file name shows that the given query wrote the file. */
   public static boolean isWrittenBy(String fileName, String queryId) {
     return fileName.contains(StagingSink.filePrefix(queryId));
   }

@@ -20,12 +20,13 @@ import java.util.UUID;
 import org.apache.hadoop.fs.Path;
 
 /**
- * The files of an Iceberg table. They are written to their final paths, because readers find only
- * the files that a commit has listed. A partition has one slot. For UPDATE, DELETE and MERGE the
- * layout also collects the positions of the changed rows.
+ * Assigns rows to the data files of an Iceberg table, with one open file per partition. Files are
+ * written directly to their final paths. No staging is needed, because readers see only the files
+ * that a commit lists. For UPDATE, DELETE and MERGE, this class also collects the file positions of
+ * the changed rows.
  */
 final class IcebergFileLayout implements FileLayout {
-  /** Number of batches after which the memory of the positions is measured again. */
+  /** The heap size of the collected row positions is measured once per this number of batches. */
   private static final int MEASURE_INTERVAL = 32;
 
   private final WriteSpec write;
@@ -33,13 +34,16 @@ final class IcebergFileLayout implements FileLayout {
   private final ChangedPositions positions;
   private final String filePrefix;
 
-  /** All files that were begun. Read by other threads only after the sink has ended. */
+  /**
+   * The paths of all files created so far. Other threads read the list only after the sink has
+   * ended.
+   */
   private final List<Path> paths = new ArrayList<>();
 
-  /** Descriptions of the completed files, which several threads add. */
+  /** Encoded descriptions of the completed files. Several threads add to this list. */
   private final List<ByteString> completedFiles = Collections.synchronizedList(new ArrayList<>());
 
-  private long batches;
+  private long batchCount;
   private long positionBytes;
 
   IcebergFileLayout(WriteSpec write, IcebergFileFactory factory, String queryId) {
@@ -62,7 +66,7 @@ final class IcebergFileLayout implements FileLayout {
           Arrays.copyOfRange(
               columns, columns.length - IcebergWrite.CHANGE_COLUMNS.size(), columns.length);
       positions.add(changes, size);
-      if (batches++ % MEASURE_INTERVAL == 0) {
+      if (batchCount++ % MEASURE_INTERVAL == 0) {
         positionBytes = positions.retainedBytes();
       }
       long[] operations = ((LongVector) changes[0].values()).values();

@@ -17,10 +17,11 @@ import java.util.OptionalInt;
 import org.apache.hadoop.fs.Path;
 
 /**
- * The files of a full ACID table. A slot stands for a statement number and a bucket. Each has one
- * file, because the rows of two files would have the same keys.
+ * Assigns rows to the files of a full ACID table, in which every row has a key (ROW__ID). There is
+ * one slot for each pair of ACID statement ID and bucket. A slot has only one file per partition,
+ * because a second file would repeat the row keys of the first.
  *
- * <p>An INSERT has one statement number. UPDATE, DELETE and MERGE have three, in this order:
+ * <p>An INSERT uses one statement ID. UPDATE, DELETE and MERGE use three consecutive IDs, for:
  *
  * <ol>
  *   <li>the keys of deleted and updated rows, in the bucket of the row
@@ -29,74 +30,74 @@ import org.apache.hadoop.fs.Path;
  * </ol>
  */
 final class KeyedLayout implements FileLayout {
-  private static final int BUCKETS = WriteNames.MAX_NUMBER + 1;
-  private static final int UPDATED = BUCKETS;
-  private static final int INSERTED = 2 * BUCKETS;
+  private static final int MAX_BUCKETS = WriteNames.MAX_NUMBER + 1;
+  private static final int FIRST_UPDATE_SLOT = MAX_BUCKETS;
+  private static final int FIRST_INSERT_SLOT = 2 * MAX_BUCKETS;
 
-  /** Opens an ORC file with row keys. */
+  /** Opens a writer for an ORC file of ACID events, which are inserts or deletes with row keys. */
   @FunctionalInterface
   interface EventWriters {
     FileWriter open(Path file, OrcEvents events) throws IOException;
   }
 
   private final WriteSpec write;
-  private final KeyedWrite keyed;
+  private final KeyedWrite keyedWrite;
   private final EventWriters writers;
   private final TableBuckets buckets;
 
-  /** Position of {@link KeyedWrite#CHANGE_COLUMNS} in a batch. */
-  private final int changes;
+  /** Index of the first of the {@link KeyedWrite#CHANGE_COLUMNS} in a batch. */
+  private final int firstChangeColumn;
 
-  // the last existing row that was seen
+  // The partition and key of the previous row that was passed to requireAscending.
   private int lastPartition = -1;
   private long lastWriteId;
   private long lastBucketId;
   private long lastRowId;
 
-  KeyedLayout(WriteSpec write, KeyedWrite keyed, EventWriters writers) {
+  KeyedLayout(WriteSpec write, KeyedWrite keyedWrite, EventWriters writers) {
     this.write = write;
-    this.keyed = keyed;
+    this.keyedWrite = keyedWrite;
     this.writers = writers;
     this.buckets = new TableBuckets(write);
-    this.changes = write.columns().size() + write.dynamicPartitionColumns().size();
-    if (buckets.count() > BUCKETS || keyed.task() >= BUCKETS) {
+    this.firstChangeColumn = write.columns().size() + write.dynamicPartitionColumns().size();
+    if (buckets.count() > MAX_BUCKETS || keyedWrite.task() >= MAX_BUCKETS) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "The transactional table "
               + write.table()
               + " cannot be written with more than "
-              + BUCKETS
+              + MAX_BUCKETS
               + " buckets or tasks");
     }
   }
 
   @Override
   public int slots() {
-    return KeyedWrite.STATEMENTS_OF_CHANGES * BUCKETS;
+    return KeyedWrite.STATEMENTS_OF_CHANGES * MAX_BUCKETS;
   }
 
   @Override
   public List<int[]> assign(RowColumn[] columns, int[] partitionOf, int size) {
-    int[] newRows = buckets.of(columns, size, keyed.task());
-    if (!keyed.changesRows()) {
+    int[] newRows = buckets.of(columns, size, keyedWrite.task());
+    if (!keyedWrite.changesRows()) {
       return List.of(newRows);
     }
     int[] deletedRows = new int[size];
-    int key = changes + KeyedWrite.KEY_COLUMN;
+    int key = firstChangeColumn + KeyedWrite.KEY_COLUMN;
     for (int row = 0; row < size; row++) {
-      long operation = number(columns[changes], row);
+      long operation = longValue(columns[firstChangeColumn], row);
       if (operation == KeyedWrite.INSERT) {
         deletedRows[row] = NO_SLOT;
-        newRows[row] += INSERTED;
+        newRows[row] += FIRST_INSERT_SLOT;
         continue;
       }
       requireAscending(
           partitionOf[row],
-          number(columns[key], row),
-          number(columns[key + 1], row),
-          number(columns[key + 2], row));
-      int bucket = (int) number(columns[changes + KeyedWrite.BUCKET_COLUMN], row);
-      if (bucket < 0 || bucket >= BUCKETS) {
+          longValue(columns[key], row),
+          longValue(columns[key + 1], row),
+          longValue(columns[key + 2], row));
+      int bucket = (int) longValue(columns[firstChangeColumn + KeyedWrite.BUCKET_COLUMN], row);
+      if (bucket < 0 || bucket >= MAX_BUCKETS) {
         throw new NyalaException(
             ErrorCode.CORRUPT_FILE,
             "A row of "
@@ -106,16 +107,19 @@ final class KeyedLayout implements FileLayout {
                 + " in its ROW__ID");
       }
       deletedRows[row] = operation == KeyedWrite.KEEP ? NO_SLOT : bucket;
-      newRows[row] = operation == KeyedWrite.UPDATE ? UPDATED + bucket : NO_SLOT;
+      newRows[row] = operation == KeyedWrite.UPDATE ? FIRST_UPDATE_SLOT + bucket : NO_SLOT;
     }
     return List.of(deletedRows, newRows);
   }
 
-  private static long number(RowColumn column, int row) {
+  private static long longValue(RowColumn column, int row) {
     return ((LongVector) column.values()).values()[column.position(row)];
   }
 
-  /** Checks that the key of a row is greater than that of the row before it in its partition. */
+  /**
+   * Checks that the row keys within a partition are strictly ascending. A repeated key means that a
+   * MERGE matched the same target row twice.
+   */
   private void requireAscending(int partition, long writeId, long bucketId, long rowId) {
     int order = Long.compare(writeId, lastWriteId);
     order = order != 0 ? order : Long.compare(bucketId, lastBucketId);
@@ -132,33 +136,33 @@ final class KeyedLayout implements FileLayout {
     lastRowId = rowId;
   }
 
-  private boolean isOfDeletes(int slot) {
-    return keyed.changesRows() && slot < UPDATED;
+  private boolean isDeleteSlot(int slot) {
+    return keyedWrite.changesRows() && slot < FIRST_UPDATE_SLOT;
   }
 
-  private int statement(int slot) {
-    return keyed.statement() + slot / BUCKETS;
+  private int statementId(int slot) {
+    return keyedWrite.statement() + slot / MAX_BUCKETS;
   }
 
   @Override
   public RowColumn[] columns(int slot, RowColumn[] all) {
-    return isOfDeletes(slot) ? all : Arrays.copyOf(all, write.columns().size());
+    return isDeleteSlot(slot) ? all : Arrays.copyOf(all, write.columns().size());
   }
 
   @Override
   public String nextFileName(int slot) {
     String directory =
         write.overwrite()
-            ? WriteNames.base(keyed.writeId())
-            : isOfDeletes(slot)
-                ? WriteNames.deleteDelta(keyed.writeId(), statement(slot))
-                : WriteNames.delta(keyed.writeId(), statement(slot));
-    return directory + "/" + WriteNames.bucketFile(slot % BUCKETS);
+            ? WriteNames.base(keyedWrite.writeId())
+            : isDeleteSlot(slot)
+                ? WriteNames.deleteDelta(keyedWrite.writeId(), statementId(slot))
+                : WriteNames.delta(keyedWrite.writeId(), statementId(slot));
+    return directory + "/" + WriteNames.bucketFile(slot % MAX_BUCKETS);
   }
 
   @Override
   public OptionalInt bucket(int slot) {
-    return OptionalInt.of(slot % BUCKETS);
+    return OptionalInt.of(slot % MAX_BUCKETS);
   }
 
   @Override
@@ -166,10 +170,10 @@ final class KeyedLayout implements FileLayout {
       throws IOException {
     return writers.open(
         file,
-        isOfDeletes(slot)
-            ? OrcEvents.deletes(keyed.writeId(), changes + KeyedWrite.KEY_COLUMN)
+        isDeleteSlot(slot)
+            ? OrcEvents.deletes(keyedWrite.writeId(), firstChangeColumn + KeyedWrite.KEY_COLUMN)
             : OrcEvents.inserts(
-                keyed.writeId(), WriteNames.bucketId(slot % BUCKETS, statement(slot))));
+                keyedWrite.writeId(), WriteNames.bucketId(slot % MAX_BUCKETS, statementId(slot))));
   }
 
   @Override

@@ -10,16 +10,21 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.apache.hadoop.fs.Path;
 
-/** The files of a table without row keys. Each bucket is a slot, and can have several files. */
+/**
+ * Assigns rows to the files of a table that is neither a full ACID table nor an Iceberg table.
+ * There is one slot per bucket, and a slot can have several files.
+ */
 final class PlainLayout implements FileLayout {
   private final WriteSpec write;
   private final String filePrefix;
   private final StagingSink.WriterFactory writers;
   private final TableBuckets buckets;
-  private int sequence;
+  private int nextFileNumber;
 
   /**
-   * @param filePrefix distinguishes the files of this sink from all others
+   * Creates a layout.
+   *
+   * @param filePrefix the part of the file names that is unique to this sink
    */
   PlainLayout(WriteSpec write, String filePrefix, StagingSink.WriterFactory writers) {
     this.write = write;
@@ -45,7 +50,7 @@ final class PlainLayout implements FileLayout {
 
   @Override
   public String nextFileName(int slot) {
-    return BucketFileNames.name(slot, filePrefix + sequence++);
+    return BucketFileNames.name(slot, filePrefix + nextFileNumber++);
   }
 
   @Override

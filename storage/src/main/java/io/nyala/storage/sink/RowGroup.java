@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The rows of one batch that go to the same file. */
+/** The rows of one batch that are written to the same file. */
 final class RowGroup {
   private int[] numbers = new int[16];
   private int count;
@@ -16,7 +16,7 @@ final class RowGroup {
    *
    * @param partitionOf partition number of each row
    * @param slotOf slot of each row, see {@link FileLayout}
-   * @return the groups by the number {@code partition * slots + slot}
+   * @return the groups, keyed by {@code partition * slots + slot}
    */
   static Map<Long, RowGroup> of(int[] partitionOf, int[] slotOf, int slots, int size) {
     Map<Long, RowGroup> groups = new LinkedHashMap<>();

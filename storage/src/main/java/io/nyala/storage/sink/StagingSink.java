@@ -28,10 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes rows to one open file for each partition and slot, in a staging directory of its own. If
- * there are too many open files, the least recently written one is completed; its partition gets a
- * new file if more rows arrive. If the open files hold too much memory, those that hold most write
- * out their buffered rows.
+ * Writes rows to files in a staging directory that belongs to this sink. The sink keeps one open
+ * file for each partition and slot. A slot is an output within a partition, such as a bucket.
+ *
+ * <p>If there are too many open files, the least recently written file is completed. Later rows for
+ * its slot start a new file. If the writers use too much memory, the largest ones flush their
+ * buffered rows.
  *
  * <p>If the {@link FileLayout} permits only one file for a slot, the files of a partition are
  * completed when the rows of the next partition begin, and never earlier.
@@ -65,8 +67,8 @@ final class StagingSink implements BatchSink {
 
   private final Object lock = new Object();
 
-  // guarded by lock; I/O threads hold the lock while they write
-  private final Map<Long, OpenFile> open = new LinkedHashMap<>(16, 0.75f, true);
+  // The following fields are guarded by lock. I/O threads hold the lock while they write.
+  private final Map<Long, OpenFile> openFiles = new LinkedHashMap<>(16, 0.75f, true);
   private boolean ended;
   private boolean aborted;
 
@@ -81,7 +83,7 @@ final class StagingSink implements BatchSink {
       long maxBufferBytes) {
     this.write = write;
     this.context = context;
-    this.directory = new Path(write.stagingLocation(), safe(taskAttempt));
+    this.directory = new Path(write.stagingLocation(), sanitizeForFileName(taskAttempt));
     this.layout = layout;
     this.hdfs = hdfs;
     this.executor = executor;
@@ -96,17 +98,20 @@ final class StagingSink implements BatchSink {
         new PartitionGatherers(write.columns(), write.statistics(), maxBufferBytes / 4);
   }
 
-  /** Returns the part of a file name, after the bucket number, that all files of a query share. */
+  /** Returns the query-specific part of file names. It follows the bucket number. */
   static String filePrefix(String queryId) {
-    return safe(queryId) + ".";
+    return sanitizeForFileName(queryId) + ".";
   }
 
-  /** Returns the part of a file name, after the bucket number, that all files of a sink share. */
+  /**
+   * Returns the part of file names that identifies the query and the task attempt. It follows the
+   * bucket number.
+   */
   static String filePrefix(String queryId, String taskAttempt) {
-    return filePrefix(queryId) + safe(taskAttempt) + ".";
+    return filePrefix(queryId) + sanitizeForFileName(taskAttempt) + ".";
   }
 
-  private static String safe(String text) {
+  private static String sanitizeForFileName(String text) {
     return text.replaceAll("[^A-Za-z0-9_-]", "-");
   }
 
@@ -125,16 +130,19 @@ final class StagingSink implements BatchSink {
     return run(() -> {
           context.faults().reach("storage.sink.finish", context.cancellation());
           ended = true;
-          for (OpenFile file : open.values()) {
-            completions.submit(completion(file));
+          for (OpenFile file : openFiles.values()) {
+            completions.submit(createCompletionTask(file));
           }
-          open.clear();
+          openFiles.clear();
           return null;
         })
         .thenCompose(nothing -> completions.close())
         .thenApply(
             nothing ->
-                new SinkReport(translated(completions::files), gathered(), layout.icebergRecords()))
+                new SinkReport(
+                    runTranslatingErrors(completions::files),
+                    collectStatistics(),
+                    layout.icebergRecords()))
         .whenComplete(
             (report, failure) -> {
               if (failure == null) {
@@ -143,7 +151,7 @@ final class StagingSink implements BatchSink {
             });
   }
 
-  private List<GatheredStatistics> gathered() {
+  private List<GatheredStatistics> collectStatistics() {
     synchronized (lock) {
       return statistics.results(partitions::name, partitions::values);
     }
@@ -162,14 +170,14 @@ final class StagingSink implements BatchSink {
     executor.execute(
         () -> {
           synchronized (lock) {
-            open.values().forEach(file -> file.writer().abandon());
-            open.clear();
+            openFiles.values().forEach(file -> file.writer().abandon());
+            openFiles.clear();
           }
-          var unused = completions.close().thenRunAsync(this::removeStaged, executor);
+          var unused = completions.close().thenRunAsync(this::deleteStagedFiles, executor);
         });
   }
 
-  private void removeStaged() {
+  private void deleteStagedFiles() {
     memory.close();
     try {
       layout.pathsToDelete(directory).forEach(hdfs::delete);
@@ -193,7 +201,7 @@ final class StagingSink implements BatchSink {
           try {
             T result;
             synchronized (lock) {
-              result = translated(() -> runUnlessEnded(work));
+              result = runTranslatingErrors(() -> runUnlessEnded(work));
             }
             future.complete(result);
           } catch (NyalaException e) {
@@ -211,8 +219,8 @@ final class StagingSink implements BatchSink {
     return work.run();
   }
 
-  /** Returns the result of a step. Translates its exceptions to NyalaException. */
-  private <T extends @Nullable Object> T translated(Work<T> work) {
+  /** Runs the work and returns its result. Converts any exception to a NyalaException. */
+  private <T extends @Nullable Object> T runTranslatingErrors(Work<T> work) {
     try {
       return work.run();
     } catch (IOException e) {
@@ -243,7 +251,7 @@ final class StagingSink implements BatchSink {
       groups.putAll(RowGroup.of(partitionOf, slotOf, layout.slots(), size));
     }
     for (Map.Entry<Long, RowGroup> group : groups.entrySet()) {
-      OpenFile file = file(group.getKey());
+      OpenFile file = getOrOpenFile(group.getKey());
       RowColumn[] written = layout.columns(file.slot(), columns);
       RowGroup rows = group.getValue();
       file.writer().write(written, rows.numbers(), rows.count());
@@ -254,11 +262,11 @@ final class StagingSink implements BatchSink {
         complete(file.target(), true);
       }
     }
-    account();
+    enforceMemoryLimit();
   }
 
-  private OpenFile file(long target) throws IOException {
-    OpenFile file = open.get(target);
+  private OpenFile getOrOpenFile(long target) throws IOException {
+    OpenFile file = openFiles.get(target);
     if (file != null) {
       return file;
     }
@@ -266,8 +274,8 @@ final class StagingSink implements BatchSink {
     int slot = (int) (target % layout.slots());
     if (layout.hasOneFilePerSlot()) {
       completeOtherPartitions(partition);
-    } else if (open.size() >= maxOpenFiles) {
-      complete(open.entrySet().iterator().next().getKey(), true);
+    } else if (openFiles.size() >= maxOpenFiles) {
+      complete(openFiles.entrySet().iterator().next().getKey(), true);
     }
     String fileName = layout.nextFileName(slot);
     Path path = layout.path(directory, partitions.get(partition), fileName);
@@ -281,14 +289,17 @@ final class StagingSink implements BatchSink {
             path,
             fileName,
             layout.open(slot, partitions.get(partition), path));
-    open.put(target, file);
+    openFiles.put(target, file);
     return file;
   }
 
-  /** Completes the open files if they are of another partition. All are of the same one. */
+  /**
+   * Completes all open files if they belong to a different partition than the given one. Checking
+   * one file is enough, because all open files belong to the same partition.
+   */
   private void completeOtherPartitions(int partition) throws IOException {
-    if (!open.isEmpty() && open.values().iterator().next().partition() != partition) {
-      for (long target : List.copyOf(open.keySet())) {
+    if (!openFiles.isEmpty() && openFiles.values().iterator().next().partition() != partition) {
+      for (long target : List.copyOf(openFiles.keySet())) {
         complete(target, true);
       }
     }
@@ -303,18 +314,18 @@ final class StagingSink implements BatchSink {
    * files are being completed already.
    */
   private void complete(long target, boolean background) throws IOException {
-    OpenFile file = open.remove(target);
+    OpenFile file = openFiles.remove(target);
     if (file == null) {
       return;
     }
     if (background && completions.pending() < CONCURRENT_COMPLETIONS) {
-      completions.submit(completion(file));
+      completions.submit(createCompletionTask(file));
     } else {
-      completions.run(completion(file));
+      completions.run(createCompletionTask(file));
     }
   }
 
-  private FileCompletions.Task completion(OpenFile file) {
+  private FileCompletions.Task createCompletionTask(OpenFile file) {
     DynamicPartitions.Partition partition = partitions.get(file.partition());
     return new FileCompletions.Task(
         file.writer(),
@@ -334,16 +345,16 @@ final class StagingSink implements BatchSink {
   }
 
   /**
-   * Charges the memory of all writers. If they exceed the sink's limit, or if the memory account
-   * refuses the charge, the writers that hold most write out their buffered rows. If that is not
-   * enough, files are completed.
+   * Charges the buffers of all writers to the memory account. If the total exceeds the sink's limit
+   * or cannot be reserved, the largest writer flushes its buffered rows. If the flush frees less
+   * than an eighth of that writer's memory, its file is completed where possible.
    */
-  private void account() throws IOException {
+  private void enforceMemoryLimit() throws IOException {
     while (true) {
       OpenFile largest = null;
       long largestBytes = -1;
       long held = completions.bufferBytes() + statistics.retainedBytes() + layout.retainedBytes();
-      for (OpenFile file : open.values()) {
+      for (OpenFile file : openFiles.values()) {
         long bytes = file.writer().bufferBytes();
         held += bytes;
         if (bytes > largestBytes) {
@@ -351,7 +362,7 @@ final class StagingSink implements BatchSink {
           largestBytes = bytes;
         }
       }
-      if (held <= maxBufferBytes || open.size() <= 1) {
+      if (held <= maxBufferBytes || openFiles.size() <= 1) {
         long more = held - memory.reservedBytes();
         if (more <= 0 || memory.tryReserve(more)) {
           memory.set(held);
@@ -364,7 +375,7 @@ final class StagingSink implements BatchSink {
       }
       largest.writer().flush();
       if (largest.writer().bufferBytes() > largestBytes - largestBytes / 8) {
-        if (open.size() <= 1 || layout.hasOneFilePerSlot()) {
+        if (openFiles.size() <= 1 || layout.hasOneFilePerSlot()) {
           memory.set(held - largestBytes + largest.writer().bufferBytes());
           return;
         }

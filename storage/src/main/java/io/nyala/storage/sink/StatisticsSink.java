@@ -18,10 +18,10 @@ final class StatisticsSink implements BatchSink {
   private final PartitionGatherers statistics;
 
   /** Number of data columns, which come first in a batch. */
-  private final int storedColumns;
+  private final int dataColumnCount;
 
   /** Number of dynamic partition columns, which follow the data columns. */
-  private final int keyColumns;
+  private final int partitionColumnCount;
 
   StatisticsSink(WriteSpec write, SourceContext context) {
     this.memory = context.memory().child("statistics");
@@ -29,16 +29,18 @@ final class StatisticsSink implements BatchSink {
         new DynamicPartitions(
             write.staticPartition(), write.dynamicPartitionColumns(), write.maxPartitionsPerTask());
     this.statistics = new PartitionGatherers(write.columns(), write.statistics(), Long.MAX_VALUE);
-    this.storedColumns = write.columns().size();
-    this.keyColumns = write.dynamicPartitionColumns().size();
+    this.dataColumnCount = write.columns().size();
+    this.partitionColumnCount = write.dynamicPartitionColumns().size();
   }
 
   @Override
   public CompletableFuture<Void> append(VectorBatch batch) {
-    RowColumn[] columns = RowColumn.of(batch, 0, storedColumns);
+    RowColumn[] columns = RowColumn.of(batch, 0, dataColumnCount);
     int[] partitionOf = new int[batch.size()];
     partitions.number(
-        RowColumn.of(batch, storedColumns, storedColumns + keyColumns), batch.size(), partitionOf);
+        RowColumn.of(batch, dataColumnCount, dataColumnCount + partitionColumnCount),
+        batch.size(),
+        partitionOf);
     RowGroup.of(partitionOf, new int[batch.size()], 1, batch.size())
         .forEach(
             (partition, rows) ->

@@ -7,22 +7,25 @@ import io.nyala.storage.format.RowColumn;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds the buckets of rows that are written to a table. Not thread-safe. */
+/** Computes the bucket number of each row that is written to a table. Not thread-safe. */
 final class TableBuckets {
   private final int count;
-  private final int[] positions;
+  private final int[] bucketColumnIndexes;
   private final BucketNumbers numbers;
 
   TableBuckets(WriteSpec write) {
     List<String> names = write.columns().stream().map(Column::name).toList();
     this.count = write.buckets().map(BucketSpec::count).orElse(1);
-    this.positions =
+    this.bucketColumnIndexes =
         write.buckets().map(BucketSpec::columns).orElse(List.of()).stream()
             .mapToInt(names::indexOf)
             .toArray();
     this.numbers =
         new BucketNumbers(
-            Arrays.stream(positions).mapToObj(i -> write.columns().get(i).type()).toList(), count);
+            Arrays.stream(bucketColumnIndexes)
+                .mapToObj(i -> write.columns().get(i).type())
+                .toList(),
+            count);
   }
 
   /** Returns the number of buckets; 1 for a table without buckets. */
@@ -37,11 +40,11 @@ final class TableBuckets {
    */
   int[] of(RowColumn[] columns, int size, int defaultBucket) {
     int[] buckets = new int[size];
-    if (positions.length == 0) {
+    if (bucketColumnIndexes.length == 0) {
       Arrays.fill(buckets, defaultBucket);
     } else {
-      RowColumn[] keys = new RowColumn[positions.length];
-      Arrays.setAll(keys, i -> columns[positions[i]]);
+      RowColumn[] keys = new RowColumn[bucketColumnIndexes.length];
+      Arrays.setAll(keys, i -> columns[bucketColumnIndexes[i]]);
       numbers.number(keys, size, buckets);
     }
     return buckets;

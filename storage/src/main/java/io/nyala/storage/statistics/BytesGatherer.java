@@ -7,8 +7,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Gathers statistics of strings, whose length is measured in characters, and of BINARY, whose
- * length is measured in bytes. For BINARY no distinct values are counted.
+ * Gathers statistics of string and BINARY columns. String lengths are measured in characters, and
+ * BINARY lengths in bytes. Distinct values are not counted for BINARY.
  */
 final class BytesGatherer extends ColumnGatherer {
   private static final VarHandle LONG_VIEW =
@@ -16,7 +16,7 @@ final class BytesGatherer extends ColumnGatherer {
   private static final long SEED = 104_729;
   private static final long HIGH_BITS = 0x8080808080808080L;
 
-  /** Largest length of a value that fits into a long together with its length. */
+  /** Maximum length of a string for which the bytes and the length fit together into one long. */
   private static final int MAX_PACKED_BYTES = 7;
 
   private final boolean isText;
@@ -79,7 +79,7 @@ final class BytesGatherer extends ColumnGatherer {
   }
 
   /**
-   * Combines at most {@link #MAX_PACKED_BYTES} bytes and their number into one long. Different
+   * Combines at most {@link #MAX_PACKED_BYTES} bytes and the byte count into one long. Different
    * values give different results.
    */
   private static long packIntoLong(byte[] data, int start, int size) {
@@ -91,8 +91,8 @@ final class BytesGatherer extends ColumnGatherer {
   }
 
   /**
-   * Returns the number of UTF-8 continuation bytes, which begin no character. Processes eight bytes
-   * at a time as long as they are ASCII.
+   * Returns the number of UTF-8 continuation bytes, which are the bytes that do not start a
+   * character. Processes eight bytes at a time as long as they are ASCII.
    */
   private static int countContinuationBytes(byte[] data, int start, int size) {
     int asciiEnd = start;

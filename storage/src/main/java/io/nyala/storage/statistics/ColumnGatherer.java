@@ -7,8 +7,8 @@ import org.apache.hive.common.util.Murmur3;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the statistics of one column, batch by batch, with one loop for each type over the values
- * that are not NULL. Values are hashed as in Hive. Not thread-safe.
+ * Gathers the statistics of one column, batch by batch. Each type has a subclass that loops over
+ * the non-NULL values. Values are hashed as in Hive. Not thread-safe.
  */
 abstract class ColumnGatherer {
   private static final int RECENT_BITS = 6;
@@ -29,7 +29,7 @@ abstract class ColumnGatherer {
   /**
    * Creates a gatherer.
    *
-   * @param histogramSize parameter k of the histogram's sketch, 0 for no histogram
+   * @param histogramSize the size parameter k of the {@link QuantileSketch}, or 0 for no histogram
    */
   ColumnGatherer(int histogramSize) {
     this.histogram = histogramSize == 0 ? null : new QuantileSketch(histogramSize);

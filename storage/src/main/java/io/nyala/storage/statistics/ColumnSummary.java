@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param low smallest value, as a Long, Double, BigDecimal or {@link TimestampValue}. Absent for
  *     strings, for columns without values, and if a bound is infinite
  * @param high largest value
- * @param averageLength average number of characters per row, of bytes for BINARY; a NULL counts as
- *     0
- * @param maxLength number of characters of the longest value, of bytes for BINARY
+ * @param averageLength average number of characters (bytes for BINARY) per row; a NULL has length 0
+ * @param maxLength number of characters (bytes for BINARY) of the longest value
  * @param trues number of TRUE values of a BOOLEAN column
  */
 public record ColumnSummary(
@@ -83,9 +82,9 @@ public record ColumnSummary(
   }
 
   /**
-   * Estimates the number of distinct values without sketches. Where the ranges of both summaries
-   * overlap, the values of the summary with fewer distinct values are assumed to occur in the other
-   * one too.
+   * Estimates the number of distinct values in two merged summaries that lack sketches. Within the
+   * overlap of their value ranges, it assumes that every value of the summary with fewer distinct
+   * values also occurs in the other summary.
    */
   private long estimateMergedDistinct(ColumnSummary other) {
     long maxDistinct = Math.max(distinct, other.distinct);
@@ -119,8 +118,8 @@ public record ColumnSummary(
   }
 
   /**
-   * Merges the histograms. Returns null if a summary with values has none, because a histogram of
-   * some rows would be mistaken for one of all rows.
+   * Merges the histograms. Returns null if one summary has non-NULL values but no histogram,
+   * because the merged histogram would then cover only some of the rows.
    */
   private @Nullable QuantileSketch mergeHistograms(ColumnSummary other) {
     if (histogram == null || other.histogram == null) {

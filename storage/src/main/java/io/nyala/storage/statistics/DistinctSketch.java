@@ -4,10 +4,10 @@ import java.util.Arrays;
 
 /**
  * Estimates the number of distinct values with HyperLogLog over 64-bit hashes. The registers have
- * the form that Hive 4 stores as the bit vector of a column, so Hive and Nyala can merge each
- * other's sketches. While there are few values, the sketch is sparse: it stores 25 bits of each
- * hash, which counts them almost exactly. With more values the standard error is 1.04 / √registers,
- * which is 3 % for Hive's 1,024 registers. Not thread-safe.
+ * the same format as in Hive 4's column statistics (the "bit vector"), so Hive and Nyala can merge
+ * each other's sketches. While there are few values, the sketch is sparse: it stores 25 bits of
+ * each hash, which counts them almost exactly. With more values the standard error is 1.04 /
+ * √registers, which is 3 % for Hive's 1,024 registers. Not thread-safe.
  *
  * <p>The estimate of a dense sketch follows O. Ertl, "New cardinality estimation algorithms for
  * HyperLogLog sketches" (2017), which needs no correction tables.
@@ -95,8 +95,8 @@ public final class DistinctSketch {
   }
 
   /**
-   * Returns the number of entries at which the sketch changes to the dense form. Hive does so when
-   * the dense form is five times as large as the entries.
+   * Returns the maximum number of entries in the sparse form. As in Hive, the limit is one fifth of
+   * the byte size of the dense form.
    */
   private int sparseLimit() {
     return (1 << indexBits) * VALUE_BITS / 8 / 5;

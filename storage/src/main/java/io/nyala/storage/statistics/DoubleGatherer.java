@@ -32,8 +32,8 @@ final class DoubleGatherer extends ColumnGatherer {
   }
 
   /**
-   * Leaves out the bounds if one of them is infinite, because the metastore's databases cannot
-   * store infinity.
+   * Returns the summary. Omits the minimum and maximum if either is infinite, because the
+   * metastore's databases cannot store infinity.
    */
   @Override
   ColumnSummary summary(long rows) {

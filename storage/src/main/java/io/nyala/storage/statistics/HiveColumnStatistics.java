@@ -155,9 +155,9 @@ public final class HiveColumnStatistics {
       case BOOLEAN_STATS -> {
         BooleanColumnStatsData s = data.getBooleanStats();
         long distinct = (s.getNumTrues() > 0 ? 1L : 0L) + (s.getNumFalses() > 0 ? 1L : 0L);
-        long known = s.getNumTrues() + s.getNumFalses() + s.getNumNulls();
+        long totalRows = s.getNumTrues() + s.getNumFalses() + s.getNumNulls();
         yield new ColumnSummary(
-            known, s.getNumNulls(), distinct, null, null, null, null, 0, 0, s.getNumTrues());
+            totalRows, s.getNumNulls(), distinct, null, null, null, null, 0, 0, s.getNumTrues());
       }
     };
   }
@@ -200,14 +200,14 @@ public final class HiveColumnStatistics {
   }
 
   /**
-   * Converts the statistics of a column to the metastore's form. The metastore drops statistics of
-   * types that it does not know, such as TIMESTAMP WITH LOCAL TIME ZONE; these are labelled as
-   * TIMESTAMP.
+   * Converts the statistics of a column to the metastore's form. The metastore drops the statistics
+   * of TIMESTAMP WITH LOCAL TIME ZONE columns, so these are labelled as TIMESTAMP.
    */
   public static ColumnStatisticsObj toHive(Column column, ColumnSummary summary) {
     boolean isLocalTimeZone = column.type().kind() == TypeKind.TIMESTAMPLOCALTZ;
-    DataType known = isLocalTimeZone ? DataType.TIMESTAMP : column.type();
-    return new ColumnStatisticsObj(column.name(), known.hiveName(), toHiveData(known, summary));
+    DataType metastoreType = isLocalTimeZone ? DataType.TIMESTAMP : column.type();
+    return new ColumnStatisticsObj(
+        column.name(), metastoreType.hiveName(), toHiveData(metastoreType, summary));
   }
 
   private static ColumnStatisticsData toHiveData(DataType type, ColumnSummary summary) {

@@ -12,8 +12,8 @@ final class LongGatherer extends ColumnGatherer {
   /**
    * Creates a gatherer.
    *
-   * @param histogramUnit factor between a value and its unit in the histogram; 86,400 for days,
-   *     which the histogram counts in seconds
+   * @param histogramUnit the factor by which a value is multiplied for the histogram; 86,400 for
+   *     dates, which the histogram stores in seconds
    */
   LongGatherer(int histogramSize, long histogramUnit) {
     super(histogramSize);

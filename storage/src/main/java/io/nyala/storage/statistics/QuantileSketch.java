@@ -97,8 +97,8 @@ public final class QuantileSketch {
   }
 
   /**
-   * Returns the capacity of a level: k for the top level, and for each level below two thirds of
-   * the one above it, rounded half up.
+   * Returns the capacity of a level. The top level holds k items. Each lower level holds two thirds
+   * as many as the level above it, rounded half up, but at least {@link #MIN_LEVEL_CAPACITY}.
    */
   private int levelCapacity(int level, int levelCount) {
     double exact = k * Math.pow(2.0 / 3, levelCount - level - 1);
@@ -117,7 +117,7 @@ public final class QuantileSketch {
     float[] items = levels[level];
     int size = sizes[level];
     Arrays.sort(items, 0, size);
-    int keptItems = size & 1; // if the number of items is odd, the smallest one stays
+    int keptItems = size & 1; // With an odd number of items, the smallest stays on this level.
     // One step of a 64-bit linear congruential generator.
     randomState = randomState * 6_364_136_223_846_793_005L + 1_442_695_040_888_963_407L;
     int first = keptItems + (int) (randomState >>> 63);
@@ -136,8 +136,8 @@ public final class QuantileSketch {
   }
 
   /**
-   * Returns a sketch of the values of both sketches, without changing them. Null if their
-   * parameters differ.
+   * Returns a new sketch of the values of both sketches. Returns null if their size parameters k
+   * differ.
    */
   public @Nullable QuantileSketch merge(QuantileSketch other) {
     if (k != other.k) {
@@ -167,9 +167,8 @@ public final class QuantileSketch {
   }
 
   /**
-   * Returns the values that divide the distribution into {@code parts} parts with equally many
-   * values: the smallest value, {@code parts} - 1 quantiles, the largest value. Empty for an empty
-   * sketch.
+   * Returns the boundaries of {@code parts} equal-frequency buckets: the minimum, {@code parts} - 1
+   * quantiles, and the maximum. Returns an empty array if the sketch is empty.
    */
   public double[] quantiles(int parts) {
     if (count == 0) {
@@ -191,8 +190,8 @@ public final class QuantileSketch {
   }
 
   /**
-   * Returns all items in ascending order. An item consists of the value's bits, converted so that
-   * they sort like integers, and its level.
+   * Returns all items in ascending order. The lowest 6 bits of an item hold its level. The higher
+   * bits hold the float value, transformed so that it sorts correctly as an integer.
    */
   private long[] sortedItemsWithLevels() {
     long[] items = new long[retainedItems];

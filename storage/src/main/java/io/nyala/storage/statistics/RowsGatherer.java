@@ -21,7 +21,8 @@ final class RowsGatherer {
   /**
    * Creates the gatherers.
    *
-   * @param histogramSize parameter k of the histograms, 0 for no histograms
+   * @param histogramSize the size parameter k of each {@link QuantileSketch}, or 0 for no
+   *     histograms
    */
   RowsGatherer(List<Column> columns, int histogramSize) {
     this.columns = columns;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses lines whose fields are divided by separators, quoted or not. */
+/** Parses lines of delimited text or of CSV with quoted fields. */
 final class FieldLines implements LineFormat {
   private final List<ScanColumn> columns;
   private final FieldRanges ranges;

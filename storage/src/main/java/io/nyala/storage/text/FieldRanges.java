@@ -78,8 +78,8 @@ final class FieldRanges {
   }
 
   /**
-   * Splits lines at a delimiter of any length, as MultiDelimitSerDe does. Escape characters do not
-   * hide a delimiter.
+   * Splits lines at a delimiter of any length, as MultiDelimitSerDe does. Delimiters cannot be
+   * escaped.
    */
   void splitLines(byte[] data, int[] lineStarts, int[] lineEnds, int lines, byte[] delimiter) {
     int fields = slotOfField.length;

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Moves through a JSON text in a byte array. Values are first located and later parsed, so that
- * unwanted values cost little. One instance is used for many texts; not thread-safe.
+ * A cursor over a JSON document in a byte array. It can skip a value without parsing it, so
+ * unneeded values cost little. One instance is reused for many documents. Not thread-safe.
  */
 final class JsonCursor {
   byte[] data = new byte[0];
@@ -43,7 +43,8 @@ final class JsonCursor {
   }
 
   /**
-   * Moves past a comma and returns true, or past the end of an object or array and returns false.
+   * Consumes the token after a member of an object or array. Returns true for a comma, and false
+   * for the closing bracket.
    */
   boolean hasMoreMembers(char close) {
     byte b = peek();
@@ -68,8 +69,8 @@ final class JsonCursor {
   }
 
   /**
-   * Moves past a string. Its content lies between the quotes: from the old position + 1 to the new
-   * position - 1.
+   * Moves past a string. The string's content extends from the old position + 1 to the new position
+   * - 1, without the quotes.
    */
   void skipString() {
     expect('"');
@@ -188,7 +189,7 @@ final class JsonCursor {
     return false;
   }
 
-  /** Returns a string's content in UTF-8, without escape sequences. */
+  /** Returns a string's content in UTF-8, with its escape sequences decoded. */
   byte[] unescape(int from, int to) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(to - from);
     int i = from;

@@ -157,7 +157,7 @@ public final class JsonFileWriter extends LineFileWriter {
     out.write(map ? '}' : ']');
   }
 
-  /** Writes the key of a map. It is always a string, whatever its type. */
+  /** Writes a map key as a JSON string, whatever the key's SQL type is. */
   private void writeMapKey(DataType type, Vector keys, int position) throws IOException {
     boolean quoted =
         switch (type.kind()) {

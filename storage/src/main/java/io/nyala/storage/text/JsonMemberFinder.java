@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * Finds the requested members of JSON objects by name, regardless of case. If a name occurs several
  * times, the last member is used. Most objects of a file have the same members in the same order,
- * so the name last seen at each position is cached. Not thread-safe.
+ * so this class caches the most recent name at each member position. Not thread-safe.
  */
 final class JsonMemberFinder {
   private static final int NOT_REQUESTED = -1;

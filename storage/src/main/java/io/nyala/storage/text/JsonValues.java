@@ -30,7 +30,7 @@ final class JsonValues {
 
   private final JsonCursor in;
   private final boolean base64;
-  private final boolean nestedAsText;
+  private final boolean acceptsNestedAsText;
   private final TimestampFormats formats;
   private final IdentityHashMap<StructType, JsonMemberFinder> members = new IdentityHashMap<>();
   private final HiveDecimalWritable decimal = new HiveDecimalWritable();
@@ -52,12 +52,12 @@ final class JsonValues {
    * Creates a parser.
    *
    * @param base64 whether BINARY values are Base64; otherwise their text is used unchanged
-   * @param nestedAsText whether text columns accept objects and arrays
+   * @param acceptsNestedAsText whether STRING columns accept objects and arrays
    */
-  JsonValues(JsonCursor in, boolean base64, boolean nestedAsText, TimestampFormats formats) {
+  JsonValues(JsonCursor in, boolean base64, boolean acceptsNestedAsText, TimestampFormats formats) {
     this.in = in;
     this.base64 = base64;
-    this.nestedAsText = nestedAsText;
+    this.acceptsNestedAsText = acceptsNestedAsText;
     this.formats = formats;
   }
 
@@ -108,9 +108,9 @@ final class JsonValues {
     }
   }
 
-  /** Stores an object or array in a text column, as JSON without white space. */
+  /** Makes an object or array the current value, as a JSON string without white space. */
   private void readNestedAsText(DataType type) {
-    if (type.kind() != TypeKind.STRING || !nestedAsText) {
+    if (type.kind() != TypeKind.STRING || !acceptsNestedAsText) {
       throw in.malformedError("cannot read an object or array as " + type.hiveName());
     }
     int from = in.position;

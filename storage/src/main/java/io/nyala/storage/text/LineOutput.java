@@ -12,10 +12,12 @@ import java.util.Map;
 import org.apache.hadoop.fs.FSDataOutputStream;
 
 /**
- * Receives the text of rows and writes it as lines of a file or as records of a sequence file. If
- * the table's readers skip header and footer lines, empty lines are written in their place, so that
- * no row is skipped. Sequence files get no header records. They get footer records only if their
- * last row is empty, because readers would mistake that row for the footer.
+ * Writes the text of rows as lines of a text file or as records of a sequence file.
+ *
+ * <p>If the table is configured to skip header or footer lines, this class writes filler lines in
+ * those places, so that readers skip no real row. Sequence files never get header records. They get
+ * footer records only if their last row is empty, because readers would otherwise mistake that row
+ * for the footer.
  */
 abstract class LineOutput {
   private static final int BUFFER_BYTES = 64 << 10;

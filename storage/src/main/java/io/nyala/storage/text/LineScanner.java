@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /**
- * Finds lines in a stream. Only lines that start before a given offset are returned. As in Hadoop's
- * text input, lines end with LF, CR or CR LF, unless the table has a delimiter of its own.
+ * Splits a stream into lines. It returns only the lines that start before the offset set by {@link
+ * #endAt}. As in Hadoop's text input, lines end with LF, CR or CR LF, unless the table has a custom
+ * record delimiter.
  */
 final class LineScanner implements LineSource {
   private final InputStream in;
@@ -49,7 +50,7 @@ final class LineScanner implements LineSource {
     delimiter = bytes;
   }
 
-  /** Sets the offset at which the next split's lines begin. */
+  /** Sets the end offset of the split. Lines that start at or after it belong to the next split. */
   void endAt(long offset) {
     endOffset = Math.max(offset, firstLineOffset + 1);
   }

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.util.function.IntFunction;
 
 /**
- * Returns the lines of a split. The lines of one call are completely contained in {@link #buffer}.
- * When more is read, the buffer is replaced and never overwritten, so vectors may keep references
- * to it. Used by one thread at a time.
+ * Returns the lines of a split. All lines that one call of {@link #next} returns are completely
+ * contained in {@link #buffer}. Reading more data allocates a new buffer and never overwrites the
+ * old one, so vectors may keep references to it. Used by one thread at a time.
  */
 interface LineSource extends Closeable {
   /**
@@ -27,7 +27,7 @@ interface LineSource extends Closeable {
 
   /**
    * Returns a function that describes a position in the current buffer for error messages. The
-   * function stays valid when more has been read.
+   * function stays valid after the buffer has been replaced.
    */
   IntFunction<String> positionDescriber();
 

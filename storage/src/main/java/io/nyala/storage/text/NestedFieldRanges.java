@@ -15,7 +15,7 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // ranges in a buffer; never compared
 record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] lengths, int size) {
 
-  /** Splits values at each separator that is not escaped. An empty value has no parts. */
+  /** Splits each value into parts at every unescaped separator. An empty value has no parts. */
   static NestedFieldRanges of(
       TextLayout layout,
       byte separator,
@@ -68,7 +68,9 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
     return new NestedFieldRanges(new int[0], new int[0], starts, lengths, size);
   }
 
-  /** Returns the text before the first separator of each part. */
+  /**
+   * Returns the ranges of the map keys. The key of an entry is its text before the first separator.
+   */
   NestedFieldRanges keys(TextLayout layout, byte separator, byte[] data) {
     int[] keyLengths = new int[size];
     for (int i = 0; i < size; i++) {
@@ -78,7 +80,10 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
     return new NestedFieldRanges(firstParts, counts, starts, keyLengths, size);
   }
 
-  /** Returns the parts whose key is not NULL and occurs in no earlier part of the same row. */
+  /**
+   * Returns the map entries without those whose key is NULL or repeats an earlier key of the same
+   * row.
+   */
   NestedFieldRanges withDistinctKeys(VectorView keys) {
     int[] keptFirsts = new int[firstParts.length];
     int[] keptCounts = new int[counts.length];
@@ -100,7 +105,10 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
     return new NestedFieldRanges(keptFirsts, keptCounts, from, count, next);
   }
 
-  /** Returns the text after the separator that ends each key. */
+  /**
+   * Returns the ranges of the map values. A value is the text after the separator that ends its
+   * key.
+   */
   NestedFieldRanges valuesAfter(NestedFieldRanges keys) {
     int[] from = new int[size];
     int[] valueLengths = new int[size];
@@ -111,7 +119,7 @@ record NestedFieldRanges(int[] firstParts, int[] counts, int[] starts, int[] len
     return new NestedFieldRanges(firstParts, counts, from, valueLengths, size);
   }
 
-  /** Returns the part number {@code number} of each row. */
+  /** Returns the range of one struct field for each row. {@code number} is the field's index. */
   NestedFieldRanges field(int number) {
     int rows = counts.length;
     int[] from = new int[rows];

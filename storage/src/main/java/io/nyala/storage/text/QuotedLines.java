@@ -6,9 +6,9 @@ import io.nyala.spi.error.NyalaException;
 
 /**
  * Splits lines into fields as OpenCSVSerde does. Separator, quote and escape characters come from
- * the serde's properties. Inside quotes, a doubled quote is a quote, and line ends are not
- * supported. A field without its closing quote is treated as missing. The values, with their quotes
- * removed, are copied into one array for each batch.
+ * the serde's properties. Inside quotes, two quote characters stand for one. Line breaks inside a
+ * field are not supported. A field without its closing quote is treated as missing. The values,
+ * with their quotes removed, are copied into one array for each batch.
  */
 final class QuotedLines {
   private final byte separator;
@@ -16,7 +16,7 @@ final class QuotedLines {
   private final byte escape;
 
   private byte[] output = new byte[0];
-  private int used;
+  private int outputLength;
 
   QuotedLines(StorageFormat storage) {
     separator = separator(storage);
@@ -68,7 +68,8 @@ final class QuotedLines {
   }
 
   /**
-   * Returns the array to which the ranges of the last {@link #splitLines} refer. It is not reused.
+   * Returns the array with the field values of the last {@link #splitLines} call. Each call
+   * allocates a new array.
    */
   byte[] output() {
     return output;
@@ -77,7 +78,7 @@ final class QuotedLines {
   void splitLines(byte[] data, int[] lineStarts, int[] lineEnds, int lines, FieldRanges ranges) {
     int bytes = lines == 0 ? 0 : lineEnds[lines - 1] - lineStarts[0];
     output = new byte[bytes];
-    used = 0;
+    outputLength = 0;
     for (int line = 0; line < lines; line++) {
       int start = lineStarts[line];
       int end = lineEnds[line];
@@ -90,13 +91,13 @@ final class QuotedLines {
 
   /**
    * Splits a non-empty line into fields and returns their number. As in opencsv 2.3, an escaped
-   * character or a doubled quote is recognized only inside quotes or after the field has begun.
-   * Every quote toggles the flag that marks the field as begun.
+   * character or a doubled quote is recognized only inside quotes or after the field has begun. As
+   * in that library, every quote toggles {@code fieldStarted}.
    */
   private int splitLine(byte[] data, int start, int end, int line, FieldRanges ranges) {
     int needed = ranges.fieldsNeeded();
     int field = 0;
-    int fieldStart = used;
+    int fieldStart = outputLength;
     boolean quoted = false;
     boolean fieldStarted = false;
     for (int i = start; i < end; i++) {
@@ -104,47 +105,48 @@ final class QuotedLines {
       boolean isInsideValue = quoted || fieldStarted;
       if (b == escape) {
         if (isInsideValue && i + 1 < end && (data[i + 1] == quote || data[i + 1] == escape)) {
-          output[used++] = data[++i];
+          output[outputLength++] = data[++i];
         }
       } else if (b == quote) {
         if (isInsideValue && i + 1 < end && data[i + 1] == quote) {
-          output[used++] = data[++i];
+          output[outputLength++] = data[++i];
         } else {
           keepEmbeddedQuote(data, start, end, i, fieldStart);
           quoted = !quoted;
         }
         fieldStarted = !fieldStarted;
       } else if (b == separator && !quoted) {
-        ranges.set(field++, line, fieldStart, used - fieldStart);
+        ranges.set(field++, line, fieldStart, outputLength - fieldStart);
         if (field == needed) {
           return field;
         }
-        fieldStart = used;
+        fieldStart = outputLength;
         fieldStarted = false;
       } else {
-        output[used++] = b;
+        output[outputLength++] = b;
         fieldStarted = true;
       }
     }
     if (!quoted) {
-      ranges.set(field++, line, fieldStart, used - fieldStart);
+      ranges.set(field++, line, fieldStart, outputLength - fieldStart);
     }
     return field;
   }
 
   /**
-   * Handles a quote in the middle of a field. The quote belongs to the value; if there are only
-   * blanks before it, they are removed instead.
+   * Handles a quote in the middle of a field, as opencsv does. Normally the quote is kept as part
+   * of the value. If only blanks precede it in the field, both the blanks and the quote are
+   * dropped.
    */
   private void keepEmbeddedQuote(byte[] data, int lineStart, int lineEnd, int i, int fieldStart) {
     if (hasThreeUnitsBefore(data, lineStart, i)
         && data[i - 1] != separator
         && i + 1 < lineEnd
         && data[i + 1] != separator) {
-      if (used > fieldStart && isBlank(fieldStart)) {
-        used = fieldStart;
+      if (outputLength > fieldStart && isBlank(fieldStart)) {
+        outputLength = fieldStart;
       } else {
-        output[used++] = quote;
+        output[outputLength++] = quote;
       }
     }
   }
@@ -163,7 +165,7 @@ final class QuotedLines {
   }
 
   private boolean isBlank(int from) {
-    for (int i = from; i < used; i++) {
+    for (int i = from; i < outputLength; i++) {
       if (!Character.isWhitespace(output[i])) {
         return false;
       }

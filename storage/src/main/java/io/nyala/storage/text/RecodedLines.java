@@ -53,7 +53,7 @@ final class RecodedLines implements LineSource {
     return lines.offset(originalPosition(originalStarts, recodedStarts, position));
   }
 
-  /** Returns the original position of the line that contains a position in the converted text. */
+  /** Maps a position in the converted text to the start of the same line in the original buffer. */
   private static int originalPosition(int[] originals, int[] recoded, int position) {
     int line = Arrays.binarySearch(recoded, position);
     return originals[line < 0 ? -line - 2 : line];

@@ -77,7 +77,7 @@ final class RegexLines implements LineFormat {
     this.groups = new String[columns.size()];
     columns.forEach(column -> requireType(storage, column.name(), column.type()));
     requireGroups(storage, scan.fileColumns(), split);
-    byte[] source = withFlags(storage).getBytes(StandardCharsets.UTF_8);
+    byte[] source = expressionWithFlags(storage).getBytes(StandardCharsets.UTF_8);
     expression.set(source, 0, source.length);
   }
 
@@ -111,14 +111,15 @@ final class RegexLines implements LineFormat {
     }
   }
 
-  private static String withFlags(StorageFormat storage) {
+  private static String expressionWithFlags(StorageFormat storage) {
     boolean ignoreCase = "true".equalsIgnoreCase(storage.serdeProperties().get(IGNORE_CASE_KEY));
     return (ignoreCase ? "(?i)(?s)" : "(?s)") + storage.serdeProperties().get(REGEX_KEY);
   }
 
   /**
-   * Checks that each column has a group. The serde of hive-contrib accepts any number of groups. A
-   * partition keeps its expression when the table gets more columns, so it may have fewer groups.
+   * Checks that the regular expression has one capturing group per column. There are two
+   * exceptions. The RegexSerDe of hive-contrib accepts any number of groups. A partition may have
+   * fewer groups, because it keeps its expression when columns are added to the table.
    */
   private static void requireGroups(StorageFormat storage, List<Column> fileColumns, Split split) {
     int groups = countGroups(storage);
@@ -143,7 +144,7 @@ final class RegexLines implements LineFormat {
   /**
    * Checks that the serde can read a column.
    *
-   * @throws NyalaException NOT_SUPPORTED naming the column and its type
+   * @throws NyalaException NOT_SUPPORTED if the serde does not support the column's type
    */
   static void requireType(StorageFormat storage, String column, DataType type) {
     boolean convertible =
@@ -281,18 +282,18 @@ final class RegexLines implements LineFormat {
 
   private boolean storeDate(String group, FlatVectorBuilder target, int row) {
     failed.isNull = false;
-    target.setLong(row, times.date(trimmed(group), failed));
+    target.setLong(row, times.date(toTrimmedBytes(group), failed));
     return !failed.isNull;
   }
 
   private boolean storeTimestamp(String group, FlatVectorBuilder target, int row) {
     failed.isNull = false;
-    times.timestamp(trimmed(group), time, failed);
+    times.timestamp(toTrimmedBytes(group), time, failed);
     target.set(row, time);
     return !failed.isNull;
   }
 
-  private ByteRange trimmed(String group) {
+  private ByteRange toTrimmedBytes(String group) {
     byte[] bytes = group.trim().getBytes(StandardCharsets.UTF_8);
     text.set(bytes, 0, bytes.length);
     return text;

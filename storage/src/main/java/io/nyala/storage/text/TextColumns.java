@@ -56,9 +56,9 @@ public final class TextColumns {
   }
 
   /**
-   * Parses a column or a part of nested values.
+   * Parses a column or a child of a nested column.
    *
-   * @param level nesting depth, which decides the separators inside the values
+   * @param level nesting depth, which determines the separators inside the values
    */
   private Vector parse(
       DataType type, byte[] data, int[] starts, int[] lengths, int size, int level) {
@@ -140,7 +140,10 @@ public final class TextColumns {
         parse(type.children().get(1), data, distinctEntries.valuesAfter(keys), level + 2));
   }
 
-  /** Parses a union: the tag, a separator, the value. NULL if the tag is invalid. */
+  /**
+   * Parses UNIONTYPE values, each written as a tag, a separator and the member's value. A value
+   * with an invalid tag becomes NULL.
+   */
   private Vector parseUnion(
       DataType type,
       byte[] data,
@@ -335,8 +338,8 @@ public final class TextColumns {
   }
 
   /**
-   * Parses a timestamp with the table's own patterns. As in Hive, values shorter than eight bytes
-   * are rejected.
+   * Parses a timestamp with the patterns of the table property {@code timestamp.formats}. As in
+   * Hive, values shorter than eight bytes are rejected.
    */
   private long parseWithTablePatterns(byte[] data, int start, int length, int[] nanos, int row) {
     return length < 8

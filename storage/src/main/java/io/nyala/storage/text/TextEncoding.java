@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class TextEncoding {
   static final String PROPERTY = "serialization.encoding";
 
-  /** The only one of Hive's JSON serdes that supports the property. */
+  /** The only Hive JSON serde that supports {@code serialization.encoding}. */
   private static final String HCATALOG_JSON = "org.apache.hive.hcatalog.data.JsonSerDe";
 
   private TextEncoding() {}
@@ -25,9 +25,9 @@ final class TextEncoding {
    * Returns the character set from which lines must be converted, or null for UTF-8.
    *
    * @param storage storage format, including the properties of its table
-   * @throws NyalaException NOT_SUPPORTED for a character set that Java does not support, or whose
-   *     line ends differ from ASCII, because files are split into lines at the ASCII bytes LF and
-   *     CR
+   * @throws NyalaException NOT_SUPPORTED if Java does not support the character set, or if it
+   *     encodes line ends differently from ASCII. Files are split into lines at the ASCII bytes LF
+   *     and CR
    */
   static @Nullable Charset of(StorageFormat storage) {
     String name = storage.serdeProperties().get(PROPERTY);

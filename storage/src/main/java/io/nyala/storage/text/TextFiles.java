@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 
-/** Derives from a file's name and its table's parameters how a text file must be read. */
+/** Determines how to read a text file, based on the file name and the table's parameters. */
 public final class TextFiles {
   /**
    * Largest number of header lines for which a file is split. A longer header might extend beyond
@@ -21,7 +21,7 @@ public final class TextFiles {
    * Checks that the properties of a table in a text format are supported.
    *
    * @param storage storage format, including the properties of its table
-   * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED naming property and value
+   * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED if a property has an unsupported value
    */
   public static void requireReadable(StorageFormat storage) {
     switch (storage.kind()) {
@@ -53,7 +53,8 @@ public final class TextFiles {
   /**
    * Checks that the serde of a table can read a column.
    *
-   * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED naming the column and its type
+   * @throws io.nyala.spi.error.NyalaException NOT_SUPPORTED if the serde does not support the
+   *     column's type
    */
   public static void requireColumn(Column column, StorageFormat storage) {
     if (StorageFormats.isRegex(storage)) {
@@ -95,9 +96,9 @@ public final class TextFiles {
   }
 
   /**
-   * Returns whether ranges of the file can be read independently. A file with a record delimiter is
-   * read whole, because a delimiter such as {@code ||} cannot be recognized from the middle of a
-   * file.
+   * Returns whether ranges of the file can be read independently. A file with a custom record
+   * delimiter is not split. A reader that starts in the middle of the file cannot determine where a
+   * delimiter such as {@code ||} begins.
    */
   public static boolean isSplittable(
       String fileName, StorageFormat storage, Map<String, String> tableParameters) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * How a line is split into fields, according to the properties of LazySimpleSerDe.
  *
  * @param fieldDelimiter the bytes between fields for MultiDelimitSerDe; null for other serdes
- * @param separators by nesting depth: between fields, between the elements of nested values,
- *     between keys and values of maps, and so on
+ * @param separators the separator for each nesting depth. Index 0 separates fields, index 1 the
+ *     elements of a nested value, and index 2 the key and value of a map entry
  * @param escaped whether the byte {@code escape} escapes separators
  * @param nullSequence the bytes that represent NULL; null if there are none
  * @param lastTakesRest whether the last column takes the rest of the line, including separators
@@ -54,7 +54,8 @@ public record TextLayout(
           "LINES TERMINATED BY only supports newline '\\n' right now, not '" + line + "'");
     }
     if (StorageFormats.isMultiDelimited(storage)) {
-      // MultiDelimitSerDe does not pass the other properties on to its parsers
+      // Hive's MultiDelimitSerDe ignores the properties for last-column-takes-rest, extended
+      // booleans, Base64 and timestamp formats, so use their defaults.
       return new TextLayout(
           multiDelimiter(serde),
           separators(separator, serde),

@@ -26,9 +26,9 @@ final class TextNumbers {
   private TextNumbers() {}
 
   /**
-   * Parses an integer with an optional sign. A fraction must be valid and is dropped. Sets {@code
-   * nulls[row]} if the input is not a number or the number is not between {@code min} and {@code
-   * max}.
+   * Parses an integer with an optional sign. Fractional digits are accepted and dropped. Sets
+   * {@code nulls[row]} if the input is not a number or the number is not between {@code min} and
+   * {@code max}.
    */
   static long parseLong(
       byte[] data, int start, int length, long min, long max, boolean[] nulls, int row) {
@@ -96,8 +96,8 @@ final class TextNumbers {
   }
 
   /**
-   * Parses a DOUBLE, or a FLOAT if {@code isFloat} is true. Decimal notation with few digits is
-   * computed exactly; other input is passed to Java's parser.
+   * Parses a DOUBLE, or a FLOAT if {@code isFloat} is true. A fast path handles DOUBLE values with
+   * at most 15 digits and no exponent. All other input is passed to Java's parser.
    */
   static double parseDouble(
       byte[] data, int start, int length, boolean isFloat, boolean[] nulls, int row) {

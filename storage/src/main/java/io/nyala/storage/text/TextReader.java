@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  * Reads rows that are lines of text. Lines can be delimited, quoted, JSON, or matched by a regular
  * expression. Files can be plain, compressed, or sequence files.
  *
- * <p>The reader finds the lines on an I/O thread. Columns are parsed when they are first used, by
- * the thread that uses them, which is one of the executor's worker threads. Strings of delimited
- * lines refer to the file buffer without a copy.
+ * <p>The reader finds the lines on an I/O thread. Parsing is lazy: an executor's worker thread
+ * parses the columns when it first uses one of them. Strings of delimited lines refer to the file
+ * buffer without a copy.
  */
 public final class TextReader implements FileReader {
   private final String path;
@@ -53,7 +53,7 @@ public final class TextReader implements FileReader {
   private final int footerLines;
   private final int[] lineStarts;
   private final int[] lineEnds;
-  private final Deque<VectorBatch> heldBack = new ArrayDeque<>();
+  private final Deque<VectorBatch> heldBackBatches = new ArrayDeque<>();
   private final boolean sequenceFile;
   private long heldBackRows;
 
@@ -112,7 +112,7 @@ public final class TextReader implements FileReader {
     }
   }
 
-  /** Reads lines that are in memory. */
+  /** Creates a reader for lines that are given as a string. */
   public static TextReader of(
       String lines, StorageConfig config, ScanSpec scan, Split split, SourceContext context) {
     InputStream stream = new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8));
@@ -139,8 +139,8 @@ public final class TextReader implements FileReader {
     if (compressed) {
       stream = TextCompression.open(hadoop, path, file);
     } else if (start > 0) {
-      // Starts one byte early and skips one line below, so that a line that begins exactly at the
-      // start of the split is not lost.
+      // Start one byte early. The first line read is skipped below, and the extra byte ensures that
+      // a line beginning exactly at the split's start is not the skipped one.
       file.seek(start - 1);
       start--;
     }
@@ -179,30 +179,30 @@ public final class TextReader implements FileReader {
     while (true) {
       VectorBatch batch = read();
       if (batch == null) {
-        return lastWithoutFooter();
+        return nextBatchBeforeFooter();
       }
-      heldBack.add(batch);
+      heldBackBatches.add(batch);
       heldBackRows += batch.size();
-      if (heldBackRows - heldBack.getFirst().size() >= footerLines) {
+      if (heldBackRows - heldBackBatches.getFirst().size() >= footerLines) {
         return releaseOldestBatch();
       }
     }
   }
 
   private VectorBatch releaseOldestBatch() {
-    VectorBatch first = heldBack.removeFirst();
+    VectorBatch first = heldBackBatches.removeFirst();
     heldBackRows -= first.size();
     return first;
   }
 
   /**
-   * Returns the next rows before the footer. Hive does not skip footers in sequence files. In such
-   * files, Nyala skips only the trailing empty records that its own writer may have written as a
-   * footer.
+   * Returns the next held-back batch after the end of the file was reached, without the footer
+   * rows. Hive does not skip footers in sequence files. In such files, Nyala skips only the
+   * trailing empty records that its own writer may have written as a footer.
    */
-  private @Nullable VectorBatch lastWithoutFooter() {
+  private @Nullable VectorBatch nextBatchBeforeFooter() {
     long footer = sequenceFile ? Math.min(footerLines, emptyRecords) : footerLines;
-    while (!heldBack.isEmpty()) {
+    while (!heldBackBatches.isEmpty()) {
       VectorBatch first = releaseOldestBatch();
       int keep = (int) Math.min(first.size(), Math.max(0, heldBackRows + first.size() - footer));
       if (keep == first.size()) {
@@ -214,7 +214,7 @@ public final class TextReader implements FileReader {
         for (Vector column : first.columns()) {
           kept.add(new DictionaryVector(keep, (FlatVector) column, ids));
         }
-        heldBack.clear();
+        heldBackBatches.clear();
         heldBackRows = 0;
         return new VectorBatch(keep, kept.toArray(new Vector[0]));
       }
@@ -293,8 +293,8 @@ public final class TextReader implements FileReader {
   }
 
   /**
-   * Returns the position of the column with the lines' offsets among the columns that are read; -1
-   * if the scan does not have it.
+   * Returns the position of the virtual column BLOCK__OFFSET__INSIDE__FILE among the columns that
+   * this reader returns; -1 if the scan does not request it.
    */
   private static int offsetColumn(ScanSpec scan) {
     List<ScanColumn> read = scan.output().stream().filter(ScanColumn::isRead).toList();
@@ -333,7 +333,7 @@ public final class TextReader implements FileReader {
 
   @Override
   public long bufferBytes() {
-    long heldBackBytes = heldBack.stream().mapToLong(VectorBatch::retainedBytes).sum();
+    long heldBackBytes = heldBackBatches.stream().mapToLong(VectorBatch::retainedBytes).sum();
     // Counts two buffers, because the consumer may still use rows in the previous buffer.
     return 2L * lines.buffer().length + heldBackBytes + 8L * batchSize * (columns.size() + 2);
   }

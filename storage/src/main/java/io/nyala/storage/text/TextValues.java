@@ -49,7 +49,7 @@ public final class TextValues {
     this.nullSequence = Objects.requireNonNullElse(layout.nullSequence(), new byte[0]);
   }
 
-  /** Writes a field without a delimiter. */
+  /** Writes the value of one field, without the field separator. */
   public void write(DataType type, FlatVector values, int position) throws IOException {
     writeValue(type, values, position, 1);
   }
@@ -57,7 +57,7 @@ public final class TextValues {
   /**
    * Writes a value.
    *
-   * @param level nesting depth, which decides the separators inside the value
+   * @param level nesting depth, which determines the separators inside the value
    */
   private void writeValue(DataType type, FlatVector values, int position, int level)
       throws IOException {

@@ -21,11 +21,12 @@ import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 
 /**
- * Derives the columns of a table from its Avro schema, with the types that Hive 4.0.1 uses. Times
- * with a finer unit than milliseconds become BIGINT, and decimals of fixed length become BINARY.
+ * Derives the columns of a table from its Avro schema, with the types that Hive 4.0.1 uses.
+ * Timestamps in microseconds or nanoseconds become BIGINT, and decimals of fixed length become
+ * BINARY.
  */
 public final class AvroTableSchema {
-  /** The property with the text of the schema. */
+  /** The table property that contains the schema as JSON. */
   public static final String LITERAL = "avro.schema.literal";
 
   /** The property with the URL of the schema. */
@@ -39,7 +40,7 @@ public final class AvroTableSchema {
   private AvroTableSchema() {}
 
   /**
-   * Returns the text of a table's schema.
+   * Returns a table's Avro schema as JSON, or empty if the table has no schema literal.
    *
    * @param parameters parameters of the table, which take precedence over those of its serde
    */
@@ -48,7 +49,7 @@ public final class AvroTableSchema {
     return property(LITERAL, parameters, serdeProperties);
   }
 
-  /** Returns whether the table's schema is only given by its URL. */
+  /** Returns whether the table has a schema URL but no schema literal. */
   public static boolean hasOnlyUrl(
       Map<String, String> parameters, Map<String, String> serdeProperties) {
     return literal(parameters, serdeProperties).isEmpty()
@@ -75,7 +76,7 @@ public final class AvroTableSchema {
   public static List<Column> columns(String literal) {
     Schema schema;
     try {
-      // Hive accepts defaults that do not fit their field (HIVE-24797)
+      // Defaults are not validated, because Hive accepts defaults of the wrong type (HIVE-24797).
       schema = new Schema.Parser().setValidateDefaults(false).parse(literal);
     } catch (AvroRuntimeException e) {
       throw new IllegalArgumentException("is not a valid Avro schema: " + e.getMessage(), e);

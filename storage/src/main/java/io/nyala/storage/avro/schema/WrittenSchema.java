@@ -23,9 +23,10 @@ import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the schema of the files that are written to an Avro table: the table's own schema, or
- * one that is derived from its columns. A derived schema has the same names and branches as that of
- * Hive's {@code TypeInfoToSchema}, because Hive resolves the records of a file by these names.
+ * Determines the Avro schema for new files of a table. The schema is the table's {@code
+ * avro.schema.literal} if it is set, and is otherwise derived from the columns. A derived schema
+ * uses the same record names and union branches as Hive's {@code TypeInfoToSchema}, because Hive
+ * matches the records of a file by name.
  */
 public final class WrittenSchema {
   private static final String AVRO_NAME_REGEX = "[A-Za-z_]\\w*";
@@ -35,11 +36,12 @@ public final class WrittenSchema {
   private WrittenSchema() {}
 
   /**
-   * Returns the schema for new files. The table's own schema may have fields for partition columns
-   * too.
+   * Returns the schema for new files. A schema from {@code avro.schema.literal} can also contain
+   * fields for partition columns.
    *
    * @param properties properties of the serde and the table
-   * @throws NyalaException NOT_SUPPORTED naming the column or property that prevents writing
+   * @throws NyalaException NOT_SUPPORTED if a column or a table property is not supported for
+   *     writing
    */
   public static Schema of(TableName table, List<Column> columns, Map<String, String> properties) {
     if (AvroTableSchema.hasOnlyUrl(properties, Map.of())) {
@@ -57,7 +59,10 @@ public final class WrittenSchema {
         : new WrittenSchema().derive(table, columns, properties);
   }
 
-  /** Checks that the table's own schema has the columns, in their order and with their types. */
+  /**
+   * Parses the table's schema literal. Checks that it contains all given columns, in the same order
+   * and with the same types.
+   */
   private static Schema checkedTableSchema(TableName table, List<Column> columns, String literal) {
     List<Column> fields;
     try {
@@ -77,15 +82,21 @@ public final class WrittenSchema {
    * Checks that the query of a CREATE TABLE AS returns exactly the columns that the table will
    * have.
    *
-   * @throws NyalaException NOT_SUPPORTED naming the column or property that prevents writing
+   * @throws NyalaException NOT_SUPPORTED if the columns differ, or if a column or a table property
+   *     is not supported for writing
    */
   public static void requireColumns(
-      TableName table, List<Column> columns, List<Column> keys, Map<String, String> properties) {
+      TableName table,
+      List<Column> columns,
+      List<Column> partitionColumns,
+      Map<String, String> properties) {
     Schema schema = of(table, columns, properties);
     List<Column> fields = AvroTableSchema.columns(schema.toString());
     long stored =
         fields.stream()
-            .filter(field -> keys.stream().noneMatch(key -> key.name().equals(field.name())))
+            .filter(
+                field ->
+                    partitionColumns.stream().noneMatch(key -> key.name().equals(field.name())))
             .count();
     if (stored != columns.size()) {
       throw mismatchError(table, fields, columns);
@@ -196,7 +207,10 @@ public final class WrittenSchema {
     return Schema.createMap(nullableSchema(type.children().get(1)));
   }
 
-  /** Returns the record for a STRUCT. Inner records get their numbers before outer ones. */
+  /**
+   * Returns the Avro record for a STRUCT. Records are named {@code record_N}, and inner records are
+   * numbered before outer ones.
+   */
   private Schema recordSchema(StructType type) {
     List<Schema.Field> fields = new ArrayList<>();
     for (StructType.Field field : type.fields()) {

@@ -1,7 +1,8 @@
 /**
- * Derives the columns of Avro tables from the schemas in their table properties, and the schemas of
- * new files from columns. Reading and writing files belongs to {@code io.nyala.storage.avro}. Read
- * {@link io.nyala.storage.avro.schema.AvroTableSchema} first.
+ * Converts between Avro schemas and table columns. Columns are derived from the schema in the table
+ * properties, and the schema of a new file is derived from the columns. Reading and writing files
+ * belongs to {@code io.nyala.storage.avro}. Read {@link
+ * io.nyala.storage.avro.schema.AvroTableSchema} first.
  */
 @NullMarked
 package io.nyala.storage.avro.schema;

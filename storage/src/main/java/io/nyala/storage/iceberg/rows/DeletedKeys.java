@@ -7,8 +7,8 @@ import io.nyala.storage.format.RowColumn;
 import java.util.Arrays;
 
 /**
- * The keys of one equality delete file, in a hash table with linear probing. One thread fills it;
- * afterwards it does not change and all threads may read it.
+ * The keys of one Iceberg equality delete file, in a hash table with linear probing. One thread
+ * fills it; afterwards it does not change and all threads may read it.
  */
 final class DeletedKeys implements DeletedRowsCache.Deletes {
   /**
@@ -19,7 +19,10 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
 
   private int usedWords = 1;
 
-  /** Positions of headers in {@link #words}; 0 is a free slot. At most half are taken. */
+  /**
+   * The hash table. Each slot is the position of a key's header in {@link #words}, or 0 if it is
+   * free. At most half of the slots are used.
+   */
   private int[] slots = new int[16];
 
   private int count;

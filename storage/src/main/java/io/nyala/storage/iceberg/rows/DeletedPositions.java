@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The numbers of the rows that one delete file deletes, for each data file. Immutable. */
+/**
+ * The row positions that one Iceberg position delete file or deletion vector deletes, grouped by
+ * data file. Immutable.
+ */
 final class DeletedPositions implements DeletedRowsCache.Deletes {
   private static final long[] NO_ROWS = {};
 
@@ -26,7 +29,9 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
     this.bytes = bytes;
   }
 
-  /** Returns the deleted rows of a data file in ascending order. Callers must not change them. */
+  /**
+   * Returns the deleted rows of a data file in ascending order. Callers must not modify the array.
+   */
   long[] rows(String recordedPath) {
     return rows.getOrDefault(recordedPath, NO_ROWS);
   }
@@ -52,7 +57,7 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
       this.memory = memory;
     }
 
-    /** Chooses the data file of the following rows. */
+    /** Sets the data file to which the positions added next belong. */
     void begin(String path) {
       Rows fileRows = files.get(path);
       if (fileRows == null) {

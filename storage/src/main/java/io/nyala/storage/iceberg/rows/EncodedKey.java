@@ -13,15 +13,16 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The key columns of one row as a sequence of longs. Rows of the same types have the same sequence
- * if their values are the same; NULL equals NULL. Reused for one row after another.
+ * Encodes the key columns of one row as a sequence of longs, for comparison with the keys of
+ * equality deletes. Equal keys have equal sequences, and NULL equals NULL. One instance is reused
+ * for many rows.
  */
 final class EncodedKey {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
-  private static final long SPREAD = 0x9E3779B97F4A7C15L;
+  private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   /**
    * Escape word. NULL is encoded as ESCAPE, 0. A value whose first word equals ESCAPE is encoded as
@@ -84,7 +85,7 @@ final class EncodedKey {
       words = Arrays.copyOf(words, 2 * length);
     }
     words[length++] = word;
-    hash = (Long.rotateLeft(hash, 29) ^ word) * SPREAD;
+    hash = (Long.rotateLeft(hash, 29) ^ word) * HASH_MULTIPLIER;
   }
 
   /** Returns an array that begins with the {@link #length} words of the key. */

@@ -32,21 +32,22 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates a scan of a table's columns into a scan of one file's own columns, which are found by
- * field id. The format's reader then sees only names and positions of the file. So its statistics
- * and its cache act on the right column, whatever was renamed, moved or dropped since the file was
- * written.
+ * Translates a scan of an Iceberg table into a scan of one data file, by matching the table's
+ * columns to the file's columns by field id. The ORC, Parquet or Avro reader then works only with
+ * the file's column names and positions. Its predicate pushdown and its cache therefore use the
+ * right column, even if columns were renamed, reordered or dropped after the file was written.
  */
 final class FileProjection {
-  /** Both parameters make a reader find columns by position. */
+  /** Table parameters that make the ORC and Parquet readers match columns by position. */
   private static final Map<String, String> BY_POSITION =
       Map.of("orc.force.positional.evolution", "true", "parquet.column.index.access", "true");
 
   /**
-   * How a value is read.
+   * Describes how to read one column or nested field.
    *
-   * @param type the type that the format's reader is asked for
-   * @param change turns the reader's vector into the table's; null if they are the same
+   * @param type the type to request from the file reader
+   * @param change converts the file reader's vector to the table's type; null if no conversion is
+   *     needed
    */
   private record Reading(DataType type, @Nullable UnaryOperator<Vector> change) {}
 
@@ -58,16 +59,20 @@ final class FileProjection {
 
   private final List<Column> fileColumns = new ArrayList<>();
   private final List<ScanColumn> output = new ArrayList<>();
-  private final List<@Nullable UnaryOperator<Vector>> changes = new ArrayList<>();
+  private final List<@Nullable UnaryOperator<Vector>> conversions = new ArrayList<>();
 
-  /** Positions in {@link #output} of the columns by which the reader must not skip rows. */
-  private final BitSet withoutConditions = new BitSet();
+  /**
+   * Positions in {@link #output} of the columns whose conditions must not be pushed down to the
+   * file reader.
+   */
+  private final BitSet columnsWithoutPushdown = new BitSet();
 
   /**
    * Creates a projection without columns.
    *
-   * @param fields the file's own columns
-   * @throws NyalaException NOT_SUPPORTED if the file has no ids and the table no name mapping
+   * @param fields the columns of the schema stored in the file
+   * @throws NyalaException NOT_SUPPORTED if the file has no field ids and the table has no name
+   *     mapping
    */
   FileProjection(Split split, List<FileField> fields) {
     this.path = split.path();
@@ -76,18 +81,23 @@ final class FileProjection {
     this.fields = fields;
     this.hasIds = fields.stream().anyMatch(field -> field.id() != FileField.NO_ID);
     if (!hasIds && !file.hasNameMapping()) {
-      throw refused("it has no field ids. Set the table's property schema.name-mapping.default");
+      throw unreadableFileError(
+          "it has no field ids. Set the table's property schema.name-mapping.default");
     }
     for (FileField field : fields) {
-      // ORC parses the names in conditions, so it gets plain ones
+      // ORC parses the column names in search arguments, so use generated names without special
+      // characters.
       String name = format == StorageFormat.Kind.ORC ? "column" + fileColumns.size() : field.name();
       fileColumns.add(new Column(name, DataType.STRING, ""));
     }
   }
 
-  /** Keeps the place of a column that is not read, so that conditions keep their references. */
+  /**
+   * Adds a placeholder for a column that is not read from the file, so that the column indexes in
+   * pushed-down conditions stay valid.
+   */
   void skip(ScanColumn column) {
-    withoutConditions.set(output.size(), column.dependsOnRowPosition());
+    columnsWithoutPushdown.set(output.size(), column.dependsOnRowPosition());
     output.add(column);
   }
 
@@ -104,26 +114,27 @@ final class FileProjection {
     if (position < 0) {
       position = fileColumns.size();
       fileColumns.add(new Column(absentName(id, fields), type, ""));
-      reading = absent(id, type);
-      withoutConditions.set(output.size());
+      reading = planAbsentField(id, type);
+      columnsWithoutPushdown.set(output.size());
     } else {
-      reading = reading(id, type, fields.get(position));
+      reading = planField(id, type, fields.get(position));
       boolean narrower = reading.type().kind() == TypeKind.FLOAT && type.kind() == TypeKind.DOUBLE;
-      withoutConditions.set(output.size(), narrower || type.isNested());
+      columnsWithoutPushdown.set(output.size(), narrower || type.isNested());
       read = reading.change() == null ? parts : ReadParts.WHOLE;
     }
     String name = fileColumns.get(position).name();
     fileColumns.set(position, new Column(name, reading.type(), ""));
     output.add(new ScanColumn(name, reading.type(), ScanColumn.Origin.STORED, position, read));
-    changes.add(reading.change());
-    return changes.size() - 1;
+    conversions.add(reading.change());
+    return conversions.size() - 1;
   }
 
   /**
-   * Returns the scan for the format's reader.
+   * Returns the scan to pass to the file reader.
    *
-   * @param pushed conditions over the columns in the order in which they were added or skipped
-   * @param numbered whether {@link RowNumbers} follow the columns
+   * @param pushed the pushed-down conditions. Their column indexes follow the order of the calls to
+   *     {@link #add} and {@link #skip}
+   * @param numbered whether to append the {@link RowNumbers} column
    */
   ScanSpec scan(List<Expression> pushed, boolean numbered) {
     List<ScanColumn> all = new ArrayList<>(output);
@@ -133,63 +144,67 @@ final class FileProjection {
     return new ScanSpec(
         fileColumns,
         all,
-        pushed.stream().filter(this::isUsable).toList(),
+        pushed.stream().filter(this::canPushDown).toList(),
         BY_POSITION,
         Optional.empty());
   }
 
   /**
-   * Adds a column whose stored values are not final, so that conditions must not be applied to
-   * them.
+   * Adds a column and disables predicate pushdown for it. Used for columns whose stored values are
+   * modified after they have been read.
    */
   int addWithoutConditions(FieldId id, DataType type) {
     int position = add(id, type, ReadParts.WHOLE);
-    withoutConditions.set(output.size() - 1);
+    columnsWithoutPushdown.set(output.size() - 1);
     return position;
   }
 
-  private boolean isUsable(Expression condition) {
+  private boolean canPushDown(Expression condition) {
     return condition instanceof ColumnReference column
-        ? !withoutConditions.get(column.index())
-        : condition.children().stream().allMatch(this::isUsable);
+        ? !columnsWithoutPushdown.get(column.index())
+        : condition.children().stream().allMatch(this::canPushDown);
   }
 
   /** Returns the number of columns that were added. */
   int size() {
-    return changes.size();
+    return conversions.size();
   }
 
-  /** Turns a vector that the reader returns into the values of the table's column. */
+  /** Converts a vector from the file reader to the values of the table's column. */
   Vector values(int column, Vector read) {
-    UnaryOperator<Vector> change = changes.get(column);
+    UnaryOperator<Vector> change = conversions.get(column);
     return change == null ? read : change.apply(read);
   }
 
-  private int find(FieldId id, List<FileField> among) {
-    for (int i = 0; i < among.size(); i++) {
-      FileField field = among.get(i);
+  private int find(FieldId id, List<FileField> siblings) {
+    for (int i = 0; i < siblings.size(); i++) {
+      FileField field = siblings.get(i);
       if (hasIds ? field.id() == id.id() : id.mappedNames().contains(field.name())) {
-        requireUniqueName(field, among);
+        requireUniqueName(field, siblings);
         return i;
       }
     }
     return -1;
   }
 
-  /** Readers find nested fields, and all fields of Avro, by name and without regard to case. */
-  private void requireUniqueName(FileField field, List<FileField> among) {
-    if (among.stream().filter(other -> other.name().equalsIgnoreCase(field.name())).count() > 1) {
-      throw refused("it has two fields whose names differ only in case");
+  /**
+   * Checks that no sibling field has the same name, ignoring case. The file readers match nested
+   * fields, and all Avro fields, by case-insensitive name.
+   */
+  private void requireUniqueName(FileField field, List<FileField> siblings) {
+    if (siblings.stream().filter(other -> other.name().equalsIgnoreCase(field.name())).count()
+        > 1) {
+      throw unreadableFileError("it has two fields whose names differ only in case");
     }
   }
 
   /** Returns a name that none of the fields has, so that the reader returns NULLs. */
-  private static String absentName(FieldId id, List<FileField> among) {
-    int longest = among.stream().mapToInt(field -> field.name().length()).max().orElse(0);
+  private static String absentName(FieldId id, List<FileField> siblings) {
+    int longest = siblings.stream().mapToInt(field -> field.name().length()).max().orElse(0);
     return "_".repeat(longest + 1) + id.id();
   }
 
-  private Reading absent(FieldId id, DataType type) {
+  private Reading planAbsentField(FieldId id, DataType type) {
     Literal constant = file.constants().get(id.id());
     if (constant == null) {
       return new Reading(type, null);
@@ -198,52 +213,54 @@ final class FileProjection {
     return new Reading(type, nulls -> new ConstantVector(nulls.size(), value));
   }
 
-  private Reading reading(FieldId id, DataType type, FileField stored) {
+  private Reading planField(FieldId id, DataType type, FileField stored) {
     List<FileField> parts = stored.children();
     if (type instanceof StructType struct && stored.shape() == Shape.STRUCT) {
-      return struct(id, struct, parts);
+      return planStruct(id, struct, parts);
     }
     if (type.kind() == TypeKind.ARRAY && stored.shape() == Shape.LIST && parts.size() == 1) {
-      Reading element = part(id, type, 0, parts);
-      return nested(new DataType.ArrayType(element.type()), List.of(element));
+      Reading element = planChild(id, type, 0, parts);
+      return combineChildPlans(new DataType.ArrayType(element.type()), List.of(element));
     }
     if (type.kind() == TypeKind.MAP && stored.shape() == Shape.MAP && parts.size() == 2) {
-      Reading key = part(id, type, 0, parts);
-      Reading value = part(id, type, 1, parts);
-      return nested(new DataType.MapType(key.type(), value.type()), List.of(key, value));
+      Reading key = planChild(id, type, 0, parts);
+      Reading value = planChild(id, type, 1, parts);
+      return combineChildPlans(new DataType.MapType(key.type(), value.type()), List.of(key, value));
     }
     if (type.kind() == TypeKind.MAP && isListOfPairs(stored)) {
-      return pairs(id, type, parts.get(0).children());
+      return planMapFromPairs(id, type, parts.get(0).children());
     }
     if (type.isNested() || !parts.isEmpty()) {
-      throw refused("its field " + id.id() + " is not nested as in the table's schema");
+      throw unreadableFileError("its field " + id.id() + " is not nested as in the table's schema");
     }
     if (stored.shape() == Shape.FLOAT && type.kind() == TypeKind.DOUBLE) {
-      return new Reading(DataType.FLOAT, null); // vectors hold a FLOAT as the same DOUBLE
+      // A FLOAT vector already holds doubles, so no conversion is needed.
+      return new Reading(DataType.FLOAT, null);
     }
-    // Parquet and Avro store an instant as the time in UTC
+    // Parquet and Avro store an instant as a timestamp in UTC, so it is read as TIMESTAMP.
     boolean utc = type.kind() == TypeKind.TIMESTAMPLOCALTZ && format != StorageFormat.Kind.ORC;
     return new Reading(utc ? DataType.TIMESTAMP : type, null);
   }
 
-  private Reading part(FieldId id, DataType type, int part, List<FileField> stored) {
-    return reading(id.children().get(part), type.children().get(part), stored.get(part));
+  private Reading planChild(FieldId id, DataType type, int part, List<FileField> stored) {
+    return planField(id.children().get(part), type.children().get(part), stored.get(part));
   }
 
-  private Reading struct(FieldId id, StructType type, List<FileField> stored) {
+  private Reading planStruct(FieldId id, StructType type, List<FileField> stored) {
     List<StructType.Field> read = new ArrayList<>();
     List<Reading> parts = new ArrayList<>();
     for (int i = 0; i < type.fields().size(); i++) {
       FieldId child = id.children().get(i);
       DataType wanted = type.fields().get(i).type();
       int found = find(child, stored);
-      Reading part = found < 0 ? absent(child, wanted) : reading(child, wanted, stored.get(found));
+      Reading part =
+          found < 0 ? planAbsentField(child, wanted) : planField(child, wanted, stored.get(found));
       parts.add(part);
       read.add(
           new StructType.Field(
               found < 0 ? absentName(child, stored) : stored.get(found).name(), part.type()));
     }
-    return nested(new StructType(read), parts);
+    return combineChildPlans(new StructType(read), parts);
   }
 
   private static boolean isListOfPairs(FileField stored) {
@@ -253,33 +270,36 @@ final class FileProjection {
         && stored.children().get(0).children().size() == 2;
   }
 
-  /** Reads a map that is stored as a list of key and value, as Avro needs it for most keys. */
-  private Reading pairs(FieldId id, DataType type, List<FileField> pair) {
-    Reading key = part(id, type, 0, pair);
-    Reading value = part(id, type, 1, pair);
+  /**
+   * Describes how to read a map that is stored as a list of key-value structs. Iceberg stores maps
+   * with non-string keys this way in Avro files.
+   */
+  private Reading planMapFromPairs(FieldId id, DataType type, List<FileField> pair) {
+    Reading key = planChild(id, type, 0, pair);
+    Reading value = planChild(id, type, 1, pair);
     StructType entry =
         new StructType(
             List.of(
                 new StructType.Field(pair.get(0).name(), key.type()),
                 new StructType.Field(pair.get(1).name(), value.type())));
-    UnaryOperator<Vector> parts = nested(type, List.of(key, value)).change();
+    UnaryOperator<Vector> parts = combineChildPlans(type, List.of(key, value)).change();
     return new Reading(
         new DataType.ArrayType(entry),
         list -> parts == null ? NestedVectors.asMap(list) : parts.apply(NestedVectors.asMap(list)));
   }
 
-  private static Reading nested(DataType type, List<Reading> parts) {
+  private static Reading combineChildPlans(DataType type, List<Reading> parts) {
     if (parts.stream().allMatch(part -> part.change() == null)) {
       return new Reading(type, null);
     }
-    List<UnaryOperator<Vector>> changes =
+    List<UnaryOperator<Vector>> conversions =
         parts.stream()
             .map(part -> part.change() == null ? UnaryOperator.<Vector>identity() : part.change())
             .toList();
-    return new Reading(type, vector -> NestedVectors.changeParts(vector, changes));
+    return new Reading(type, vector -> NestedVectors.changeParts(vector, conversions));
   }
 
-  private NyalaException refused(String reason) {
+  private NyalaException unreadableFileError(String reason) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED, "File " + path + " of an Iceberg table cannot be read: " + reason);
   }

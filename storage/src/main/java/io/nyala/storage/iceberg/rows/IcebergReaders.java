@@ -51,16 +51,22 @@ import org.apache.hadoop.fs.Path;
  * HDFS.
  */
 public final class IcebergReaders {
-  /** The columns of position delete files, by Iceberg's specification ("Reserved Field IDs"). */
+  /**
+   * The columns of position delete files, as defined in Iceberg's specification ("Reserved Field
+   * IDs").
+   */
   private static final List<DeleteKey> PATH_AND_POSITION =
       List.of(
           new DeleteKey(new FieldId(2147483546, List.of("file_path"), List.of()), DataType.STRING),
           new DeleteKey(new FieldId(2147483545, List.of("pos"), List.of()), DataType.BIGINT));
 
-  /** A column that no file has. It is read if only rows are counted, as Avro's reader needs one. */
+  /**
+   * A dummy column that exists in no file. It is requested when a scan only counts rows, because
+   * the Avro reader needs at least one column.
+   */
   private static final FieldId NO_FIELD = new FieldId(Integer.MIN_VALUE, List.of(), List.of());
 
-  private static final int DELETES_BATCH = 4096;
+  private static final int DELETE_FILE_BATCH_ROWS = 4096;
 
   /** Returns the file system of a split, after a check that its file is unchanged. */
   @FunctionalInterface
@@ -69,7 +75,9 @@ public final class IcebergReaders {
   }
 
   /**
-   * @param dataFile the data file of a deletion vector; empty for other delete files
+   * The cache key for a delete file.
+   *
+   * @param dataFile the path of the data file if the delete is a deletion vector; otherwise empty
    */
   private record CacheKey(String user, Delete delete, String dataFile) {}
 
@@ -81,8 +89,10 @@ public final class IcebergReaders {
   private final MemoryContext memory;
 
   /**
-   * @param hdfs as the user who reads
-   * @param memory charged with the reader's buffers and the deleted rows
+   * Creates an instance for one scan.
+   *
+   * @param hdfs accesses HDFS as the user who reads the table
+   * @param memory the account for the reader's buffers and the deleted rows
    */
   public IcebergReaders(
       HdfsAccess hdfs,
@@ -99,10 +109,13 @@ public final class IcebergReaders {
     this.memory = memory;
   }
 
-  /** Opens the reader. A file without deleted rows is read like a file of any other table. */
+  /**
+   * Opens a reader for the split. If deletes apply to the file, the reader gets a filter that
+   * removes the deleted rows.
+   */
   public FileReader open(FileSystem fileSystem, ScanSpec scan, Split split) throws IOException {
     IcebergFile file = split.iceberg().orElseThrow();
-    FileProjection projection = new FileProjection(split, fields(fileSystem, split));
+    FileProjection projection = new FileProjection(split, readFileFields(fileSystem, split));
     List<ProjectedReader.Output> columns = new ArrayList<>();
     Map<Integer, Integer> byId = new HashMap<>();
     Iterator<FieldId> storedIds = file.columns().iterator();
@@ -123,7 +136,8 @@ public final class IcebergReaders {
     try {
       List<long[]> positions = deletedPositions(file, account);
       List<KeyGroup> groups = new ArrayList<>();
-      for (Map.Entry<List<DeleteKey>, List<DeletedKeys>> group : keys(file, account).entrySet()) {
+      for (Map.Entry<List<DeleteKey>, List<DeletedKeys>> group :
+          loadEqualityDeletes(file, account).entrySet()) {
         groups.add(new KeyGroup(group.getKey().size(), group.getValue()));
         for (DeleteKey key : group.getKey()) {
           int position =
@@ -143,7 +157,7 @@ public final class IcebergReaders {
           !positions.isEmpty() || scan.output().stream().anyMatch(ScanColumn::dependsOnRowPosition);
       FileReader reader =
           new ProjectedReader(
-              reader(
+              openFileReader(
                   fileSystem, projection.scan(scan.pushed(), numbered), split, context.batchSize()),
               projection,
               columns);
@@ -158,7 +172,10 @@ public final class IcebergReaders {
     }
   }
 
-  /** Adds a virtual column that depends on the positions of rows to a projection. */
+  /**
+   * Returns the output for a virtual column that depends on row positions, and registers the column
+   * in the projection.
+   */
   private static ProjectedReader.Output virtualColumn(
       ScanColumn column, IcebergFile file, FileProjection projection) {
     if (column.is(VirtualColumn.ROW__POSITION)) {
@@ -182,7 +199,7 @@ public final class IcebergReaders {
             LineageVectors.sequenceNumbers(stored.of(batch, positions), positions.get(), lineage);
   }
 
-  private List<FileField> fields(FileSystem fileSystem, Split split) throws IOException {
+  private List<FileField> readFileFields(FileSystem fileSystem, Split split) throws IOException {
     return switch (split.storage().kind()) {
       case ORC -> OrcReaders.fields(fileSystem, hdfs.configuration(), split);
       case PARQUET -> ParquetReaders.fields(fileSystem, split);
@@ -191,8 +208,8 @@ public final class IcebergReaders {
     };
   }
 
-  private FileReader reader(FileSystem fileSystem, ScanSpec scan, Split split, int batchSize)
-      throws IOException {
+  private FileReader openFileReader(
+      FileSystem fileSystem, ScanSpec scan, Split split, int batchSize) throws IOException {
     return switch (split.storage().kind()) {
       case ORC ->
           OrcReaders.open(
@@ -244,34 +261,38 @@ public final class IcebergReaders {
     try {
       if (delete instanceof DeletionVector vector) {
         builder.begin(dataFile);
-        DeletionVectors.decode(vector, dataFile, bytes(vector, account), builder::add);
+        DeletionVectors.decode(
+            vector, dataFile, readDeletionVectorBytes(vector, account), builder::add);
       } else {
-        read(delete.file(), ((PositionDeletes) delete).format(), PATH_AND_POSITION, builder::add);
+        readDeleteFile(
+            delete.file(), ((PositionDeletes) delete).format(), PATH_AND_POSITION, builder::add);
       }
     } catch (IllegalArgumentException e) {
-      throw corrupt(delete.file(), HdfsAccess.firstLine(e));
+      throw corruptDeleteFileError(delete.file(), HdfsAccess.firstLine(e));
     }
     return builder.build();
   }
 
-  private byte[] bytes(DeletionVector vector, MemoryContext account) throws IOException {
+  private byte[] readDeletionVectorBytes(DeletionVector vector, MemoryContext account)
+      throws IOException {
     FileReference file = vector.file();
     if (vector.offset() < 0
         || vector.length() < 0
         || vector.length() > Math.min(Integer.MAX_VALUE / 2, file.length() - vector.offset())) {
-      throw corrupt(file, "a deletion vector lies outside of the file");
+      throw corruptDeleteFileError(file, "a deletion vector lies outside of the file");
     }
-    account.reserve(2 * vector.length()); // the bytes and the decoded bitmap
+    // Twice the length covers the raw bytes and the decoded bitmap.
+    account.reserve(2 * vector.length());
     byte[] bytes = new byte[(int) vector.length()];
-    FileSystem fileSystem = fileSystems.of(whole(file, StorageFormat.Kind.UNSUPPORTED));
+    FileSystem fileSystem = fileSystems.of(wholeFileSplit(file, StorageFormat.Kind.UNSUPPORTED));
     try (FSDataInputStream in = fileSystem.open(new Path(file.path()))) {
       in.readFully(vector.offset(), bytes);
     }
     return bytes;
   }
 
-  private Map<List<DeleteKey>, List<DeletedKeys>> keys(IcebergFile file, MemoryContext account)
-      throws IOException {
+  private Map<List<DeleteKey>, List<DeletedKeys>> loadEqualityDeletes(
+      IcebergFile file, MemoryContext account) throws IOException {
     Map<List<DeleteKey>, List<DeletedKeys>> groups = new LinkedHashMap<>();
     for (Delete delete : file.deletes()) {
       if (delete instanceof EqualityDeletes equality) {
@@ -293,24 +314,25 @@ public final class IcebergReaders {
 
   private DeletedKeys readKeys(EqualityDeletes delete, MemoryContext account) throws IOException {
     DeletedKeys keys = new DeletedKeys();
-    read(delete.file(), delete.format(), delete.keys(), batch -> keys.add(batch, account));
+    readDeleteFile(
+        delete.file(), delete.format(), delete.keys(), batch -> keys.add(batch, account));
     return keys;
   }
 
-  /** Reads some columns of a delete file, which must have all of them. */
-  private void read(
+  /** Reads the given columns of a delete file. Fails if one of them is missing. */
+  private void readDeleteFile(
       FileReference file,
       StorageFormat.Kind format,
       List<DeleteKey> columns,
       Consumer<VectorBatch> rows)
       throws IOException {
-    Split split = whole(file, format);
+    Split split = wholeFileSplit(file, format);
     FileSystem fileSystem = fileSystems.of(split);
-    FileProjection projection = new FileProjection(split, fields(fileSystem, split));
+    FileProjection projection = new FileProjection(split, readFileFields(fileSystem, split));
     List<ProjectedReader.Output> outputs = new ArrayList<>();
     for (DeleteKey column : columns) {
       if (!projection.has(column.field())) {
-        throw corrupt(file, "it has no field " + column.field().id());
+        throw corruptDeleteFileError(file, "it has no field " + column.field().id());
       }
       outputs.add(
           ProjectedReader.stored(
@@ -318,7 +340,8 @@ public final class IcebergReaders {
     }
     FileReader reader =
         new ProjectedReader(
-            reader(fileSystem, projection.scan(List.of(), false), split, DELETES_BATCH),
+            openFileReader(
+                fileSystem, projection.scan(List.of(), false), split, DELETE_FILE_BATCH_ROWS),
             projection,
             outputs);
     try {
@@ -331,7 +354,7 @@ public final class IcebergReaders {
     }
   }
 
-  private static Split whole(FileReference file, StorageFormat.Kind format) {
+  private static Split wholeFileSplit(FileReference file, StorageFormat.Kind format) {
     return new Split(
             0,
             file.path(),
@@ -348,7 +371,7 @@ public final class IcebergReaders {
         .with(new IcebergFile(file.path(), List.of(), true, Map.of(), List.of(), Optional.empty()));
   }
 
-  private static NyalaException corrupt(FileReference file, String reason) {
+  private static NyalaException corruptDeleteFileError(FileReference file, String reason) {
     return new NyalaException(
         ErrorCode.CORRUPT_FILE, "Delete file " + file.path() + " cannot be decoded: " + reason);
   }

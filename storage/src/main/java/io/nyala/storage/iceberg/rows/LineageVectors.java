@@ -10,8 +10,9 @@ import io.nyala.storage.format.RowColumn;
 import java.util.List;
 
 /**
- * Computes the lineage columns of format version 3. By the section "Row Lineage" of Iceberg's
- * specification, a row inherits its values from the manifest entry unless its file stores them.
+ * Computes the row lineage columns of Iceberg format version 3. If a data file stores no value for
+ * a row, the value is derived from the file's manifest entry. See "Row Lineage" in Iceberg's
+ * specification.
  */
 final class LineageVectors {
   static final FieldId ROW_ID = new FieldId(2147483540, List.of(), List.of());
@@ -19,12 +20,17 @@ final class LineageVectors {
 
   private LineageVectors() {}
 
-  /** Returns the row ids: the stored ones, or the id of the file's first row plus the position. */
+  /**
+   * Returns the row ids. A row without a stored id gets the file's first row id plus its position.
+   */
   static Vector rowIds(Vector stored, LongVector positions, IcebergFile.Lineage lineage) {
     return withInherited(stored, positions, lineage.firstRowId(), 1);
   }
 
-  /** Returns the sequence numbers of the last updates: the stored ones, or that of the file. */
+  /**
+   * Returns the sequence number of each row's last update. A row without a stored number gets the
+   * file's sequence number.
+   */
   static Vector sequenceNumbers(Vector stored, LongVector positions, IcebergFile.Lineage lineage) {
     return withInherited(stored, positions, lineage.sequenceNumber(), 0);
   }

@@ -17,8 +17,9 @@ final class NestedVectors {
   private NestedVectors() {}
 
   /**
-   * Applies one change to each field, to the elements, or to keys and values. A lazy vector is not
-   * loaded.
+   * Returns a nested vector whose children are transformed by {@code changes}, one function per
+   * child. The children are the struct fields, the array elements, or the map keys and values. A
+   * lazy vector stays lazy.
    */
   static Vector changeParts(Vector vector, List<UnaryOperator<Vector>> changes) {
     if (vector instanceof LazyVector lazy) {

@@ -10,13 +10,17 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the batches of a format's reader into those of the table's columns. */
+/**
+ * Converts the batches of an ORC, Parquet or Avro reader to batches of the Iceberg table's columns.
+ */
 final class ProjectedReader implements FileReader {
-  /** Computes one column of the result from a batch of the format's reader. */
+  /** Computes one column of the result from a batch of the underlying file reader. */
   @FunctionalInterface
   interface Output {
     /**
-     * @param positions returns the numbers of the batch's rows in their file
+     * Computes the column.
+     *
+     * @param positions supplies the position of each of the batch's rows in the file
      */
     Vector of(VectorBatch batch, Supplier<LongVector> positions);
   }
@@ -27,11 +31,13 @@ final class ProjectedReader implements FileReader {
   private final FileReader reader;
   private final int projectedColumns;
   private final List<Output> columns;
-  private long rows;
+  private long rowsReturned;
 
   /**
-   * @param reader returns the columns of the projection. If positions are needed, it either returns
-   *     them as one more column, or reads every row of the file
+   * Creates a reader.
+   *
+   * @param reader returns the columns of the projection. If row positions are needed, it must
+   *     either return them as an extra last column or return every row of the file
    */
   ProjectedReader(FileReader reader, FileProjection projection, List<Output> columns) {
     this.reader = reader;
@@ -39,7 +45,10 @@ final class ProjectedReader implements FileReader {
     this.columns = columns;
   }
 
-  /** Returns the output for a column that {@link FileProjection#add} has added. */
+  /**
+   * Returns an {@link Output} for a stored column. {@code column} is the position that {@link
+   * FileProjection#add} returned.
+   */
   static Output stored(FileProjection projection, int column) {
     return (batch, positions) -> projection.values(column, batch.column(column));
   }
@@ -54,12 +63,12 @@ final class ProjectedReader implements FileReader {
         () ->
             batch.columnCount() > projectedColumns
                 ? (LongVector) batch.column(projectedColumns)
-                : RowNumbers.from(rows, batch.size());
+                : RowNumbers.from(rowsReturned, batch.size());
     Vector[] vectors = new Vector[columns.size()];
     for (int i = 0; i < vectors.length; i++) {
       vectors[i] = columns.get(i).of(batch, positions);
     }
-    rows += batch.size();
+    rowsReturned += batch.size();
     return new VectorBatch(batch.size(), vectors);
   }
 

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * positions if there are position deletes. Used by one thread at a time.
  */
 final class RemainingRows implements BatchFilter {
-  /** The equality deletes that have the same key columns. */
+  /**
+   * The equality delete files that share the same key columns. {@code columns} is the number of
+   * these columns.
+   */
   record KeyGroup(int columns, List<DeletedKeys> files) {}
 
   private final List<long[]> positions;
@@ -25,7 +28,7 @@ final class RemainingRows implements BatchFilter {
   /**
    * Creates the filter for one data file.
    *
-   * @param positions for each delete file the numbers of the deleted rows, in ascending order
+   * @param positions one array per delete file, with the deleted row positions, in ascending order
    */
   RemainingRows(List<long[]> positions, List<KeyGroup> groups) {
     this.positions = positions;
@@ -39,11 +42,11 @@ final class RemainingRows implements BatchFilter {
     if (!positions.isEmpty()) {
       // The rows of a batch are consecutive in the file, so the first position suffices.
       long first = ((LongVector) batch.column(batch.columnCount() - 1)).values()[0];
-      positions.forEach(rows -> mark(rows, first, deleted));
+      positions.forEach(rows -> markDeleted(rows, first, deleted));
     }
     int next = columns;
     for (KeyGroup group : groups) {
-      mark(group, RowColumn.of(batch, next, next + group.columns()), deleted);
+      markDeleted(group, RowColumn.of(batch, next, next + group.columns()), deleted);
       next += group.columns();
     }
     int[] kept = new int[size];
@@ -57,7 +60,7 @@ final class RemainingRows implements BatchFilter {
     return BatchFilter.keep(new VectorBatch(size, output), kept, count);
   }
 
-  private static void mark(long[] rows, long first, boolean[] deleted) {
+  private static void markDeleted(long[] rows, long first, boolean[] deleted) {
     int found = Arrays.binarySearch(rows, first);
     for (int i = found < 0 ? -found - 1 : found;
         i < rows.length && rows[i] < first + deleted.length;
@@ -66,7 +69,7 @@ final class RemainingRows implements BatchFilter {
     }
   }
 
-  private void mark(KeyGroup group, RowColumn[] keys, boolean[] deleted) {
+  private void markDeleted(KeyGroup group, RowColumn[] keys, boolean[] deleted) {
     DeletedKeys[] files = group.files().toArray(new DeletedKeys[0]);
     for (int row = 0; row < deleted.length; row++) {
       key.set(keys, row);

@@ -14,7 +14,7 @@ final class Bits {
   }
 
   /**
-   * Reads bits into flags.
+   * Reads {@code count} bits into a boolean array.
    *
    * @param flagForOne value of the flag for a bit that is 1
    * @return number of bits that are 1

@@ -7,14 +7,15 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sliding window over one stream. The stream is decompressed chunk by chunk into one array, so
- * that decoders can loop over an array and memory use does not depend on the length of the stream.
- * Decoders may load eight bytes after the limit but must ignore their content. Not thread-safe.
+ * A decompression buffer that slides over one ORC stream. The stream is decompressed chunk by chunk
+ * into one array, so that decoders can loop over an array and memory use does not depend on the
+ * length of the stream. Decoders may load eight bytes after the limit but must ignore their
+ * content. Not thread-safe.
  */
 final class ByteWindow {
   /**
-   * Largest number of bytes that {@link #require} can make contiguous. Any run of integers is
-   * shorter.
+   * Largest number of bytes that {@link #require} can make contiguous. Every run of ORC's integer
+   * run-length encoding fits into this size.
    */
   static final int MAX_CONTIGUOUS_BYTES = 8 << 10;
 
@@ -137,7 +138,7 @@ final class ByteWindow {
     while (nextChunkOffset < raw.length()) {
       RawStream.Part part = raw.partAtOrAfter(nextChunkOffset);
       if (part == null || !part.contains(nextChunkOffset)) {
-        return false; // this part was not read, because no selected row group needs it
+        return false; // The chunk was not read, because no selected row group needs it.
       }
       long previousOffset = nextChunkOffset;
       int loadedBytes =

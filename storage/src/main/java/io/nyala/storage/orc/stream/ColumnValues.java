@@ -17,7 +17,7 @@ final class ColumnValues {
   private final @Nullable RowIndexLookup index;
 
   /**
-   * Creates the values.
+   * Creates a decoder.
    *
    * @param presentBits null if no value is NULL
    * @param index null if {@link #seek} is never called
@@ -35,10 +35,10 @@ final class ColumnValues {
   /**
    * Decodes values into a vector of {@code count} positions.
    *
-   * @param nonNullCount number of positions whose parent has a value. Only these have an entry in
-   *     the column, which may be NULL
-   * @param parentNulls true at the other positions, which become NULL; {@code null} if there are
-   *     none
+   * @param nonNullCount number of positions at which the parent column is not NULL. This column
+   *     stores an entry (a value or NULL) only for these positions
+   * @param parentNulls true where the parent column is NULL, which makes the result NULL too;
+   *     {@code null} if there are none
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] parentNulls) {
     Bits bits = presentBits;
@@ -63,13 +63,17 @@ final class ColumnValues {
     return merged;
   }
 
-  /** Returns whether reading few of many values is cheaper than reading all of them. */
-  boolean isSelective() {
-    return values.isSelective(presentBits != null);
+  /**
+   * Returns whether the decoder supports selective reads, which decode only chosen rows and are
+   * cheaper than decoding all rows.
+   */
+  boolean supportsSelectiveRead() {
+    return values.supportsSelectiveRead(presentBits != null);
   }
 
   /**
-   * Decodes some of the next {@code count} values. Supported only if {@link #isSelective} is true.
+   * Decodes some of the next {@code count} values. Supported only if {@link #supportsSelectiveRead}
+   * is true.
    *
    * @param rows ascending positions, of which the first {@code selectedCount} are read
    * @return a vector of {@code selectedCount} positions

@@ -10,15 +10,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes decimals. One stream has the unscaled values as LEB128 numbers of any length, another one
- * the scale of each value. Values of another scale than the type's are converted to it. As in Hive,
- * digits that do not fit are rounded half up.
+ * Decodes decimals. One stream contains the unscaled values as variable-length integers (LEB128). A
+ * second stream contains the scale of each value. Values are rescaled if their scale differs from
+ * that of the column type. As in Hive, digits that do not fit are rounded half up.
  */
 final class DecimalDecoder implements ValueDecoder {
-  private static final int MAX_DIGITS = 18;
-  private static final int MAX_BYTES = 19;
+  private static final int MAX_LONG_DIGITS = 18;
+  private static final int MAX_VARINT_BYTES = 19;
   private static final long CONTINUATION_BITS = 0x8080808080808080L;
-  private static final long[] POWERS_OF_TEN = new long[MAX_DIGITS + 1];
+  private static final long[] POWERS_OF_TEN = new long[MAX_LONG_DIGITS + 1];
 
   static {
     POWERS_OF_TEN[0] = 1;
@@ -45,7 +45,7 @@ final class DecimalDecoder implements ValueDecoder {
     int leadingWithTypeScale = scales.skipRepeated(scale, nonNullCount);
     boolean hasOtherScales =
         leadingWithTypeScale < nonNullCount && readScales(leadingWithTypeScale, nonNullCount);
-    return precision <= MAX_DIGITS
+    return precision <= MAX_LONG_DIGITS
         ? read64BitDecimals(count, nonNullCount, nulls, hasOtherScales)
         : read128BitDecimals(count, nonNullCount, nulls, hasOtherScales);
   }
@@ -82,10 +82,11 @@ final class DecimalDecoder implements ValueDecoder {
     long[] values = new long[count];
     int at = 0;
     while (at < nonNullCount) {
-      window.fill(MAX_BYTES);
-      // Decodes without bounds checks as many numbers as are guaranteed to end inside the window.
-      // Near the end of the window, numbers are decoded one by one with bounds checks.
-      int safeCount = (window.limit - window.position) / MAX_BYTES;
+      window.fill(MAX_VARINT_BYTES);
+      // Compute how many numbers are certain to end inside the buffered bytes, and decode them
+      // without bounds checks. Near the end of the window, numbers are decoded one by one with
+      // bounds checks.
+      int safeCount = (window.limit - window.position) / MAX_VARINT_BYTES;
       if (safeCount == 0) {
         values[at++] = readVarintChecked();
         continue;
@@ -97,7 +98,7 @@ final class DecimalDecoder implements ValueDecoder {
         int missingDigits = missingScaleDigits(i);
         if (missingDigits < 0) {
           values[i] = round(BigInteger.valueOf(values[i]), -missingDigits).longValue();
-        } else if (missingDigits > MAX_DIGITS) {
+        } else if (missingDigits > MAX_LONG_DIGITS) {
           values[i] = requireZero(values[i]);
         } else {
           values[i] *= POWERS_OF_TEN[missingDigits];
@@ -109,8 +110,8 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   @Override
-  public boolean isSelective(boolean nullable) {
-    return !nullable && precision <= MAX_DIGITS;
+  public boolean supportsSelectiveRead(boolean nullable) {
+    return !nullable && precision <= MAX_LONG_DIGITS;
   }
 
   @Override
@@ -135,7 +136,7 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   private long readVarint() {
-    if (!window.fill(MAX_BYTES)) {
+    if (!window.fill(MAX_VARINT_BYTES)) {
       return readVarintChecked();
     }
     long eightBytes = (long) ByteWindow.LITTLE_ENDIAN_LONGS.get(window.data, window.position);
@@ -179,9 +180,9 @@ final class DecimalDecoder implements ValueDecoder {
   }
 
   /**
-   * Decodes numbers that certainly end inside the window. Eight bytes are loaded at a time. Most of
-   * them contain several numbers, and their ends are computed independently of each other, which
-   * the processor can do in parallel.
+   * Decodes varints without bounds checks. The caller guarantees that they end inside the buffered
+   * bytes. Each iteration loads an eight-byte word, which usually contains several varints. Their
+   * ends are computed independently, so that the processor can work on them in parallel.
    */
   private int readVarints(long[] values, int from, int end) {
     byte[] data = window.data;
@@ -274,7 +275,7 @@ final class DecimalDecoder implements ValueDecoder {
     long[] high = new long[count];
     long[] low = new long[count];
     for (int i = 0; i < nonNullCount; i++) {
-      window.fill(MAX_BYTES);
+      window.fill(MAX_VARINT_BYTES);
       read128BitVarint(high, low, i);
       int missingDigits = hasOtherScales ? missingScaleDigits(i) : 0;
       if (missingDigits < 0) {
@@ -284,7 +285,7 @@ final class DecimalDecoder implements ValueDecoder {
         low[i] = rounded.longValue();
       }
       while (missingDigits > 0) {
-        int step = Math.min(missingDigits, MAX_DIGITS);
+        int step = Math.min(missingDigits, MAX_LONG_DIGITS);
         long factor = POWERS_OF_TEN[step];
         high[i] = high[i] * factor + unsignedMultiplyHigh(low[i], factor);
         low[i] *= factor;

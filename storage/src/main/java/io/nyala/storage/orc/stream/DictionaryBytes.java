@@ -101,7 +101,7 @@ final class DictionaryBytes implements ValueDecoder {
    * the dictionary.
    */
   @Override
-  public boolean isSelective(boolean nullable) {
+  public boolean supportsSelectiveRead(boolean nullable) {
     return !nullable;
   }
 

@@ -7,14 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the ranges of list elements that must be decoded for a batch: either all elements, or
- * those of the rows that a filter selected. Unselected elements between two rows are decoded too if
+ * Collects the ranges of list elements to decode for a batch. The ranges cover either all rows or
+ * only the rows that a filter selected. Unselected elements between two rows are decoded too if
  * that is cheaper than skipping them.
  */
 final class ElementRuns {
   private static final int MAX_DECODED_GAP = 32;
 
-  /** Largest number of elements for which memory is allocated before any of them was read. */
+  /**
+   * Maximum number of elements to decode in one step. It limits the memory that is allocated before
+   * the elements have been read.
+   */
   private static final int MAX_PREALLOCATED_ELEMENTS = 1 << 20;
 
   private record ElementRun(int from, int end) {}
@@ -25,11 +28,11 @@ final class ElementRuns {
   private int end;
 
   /**
-   * Adds elements; they must come after those added before.
+   * Adds a range of elements to decode. Ranges must be added in ascending order.
    *
-   * @param first position of the first one among all elements
-   * @param count at least one
-   * @return position of the first one among the decoded elements
+   * @param first position of the range's first element among all elements of the batch
+   * @param count number of elements; at least 1
+   * @return position of the range's first element in the decoded vector
    */
   int add(int first, int count) {
     if (first - end > MAX_DECODED_GAP) {
@@ -54,8 +57,8 @@ final class ElementRuns {
   }
 
   /**
-   * Decodes the selected elements and skips the others. The lengths of lists may be wrong in a
-   * damaged file, so large numbers of elements are decoded and charged piece by piece.
+   * Decodes the selected elements and skips the others. A damaged file can contain huge list
+   * lengths, so long ranges are decoded in pieces, and each piece is charged to the memory account.
    *
    * @param totalElements number of elements in the batch
    */

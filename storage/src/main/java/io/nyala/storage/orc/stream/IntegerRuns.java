@@ -35,16 +35,16 @@ abstract class IntegerRuns {
     return version2 ? new IntegerRunsV2(window, signed) : new IntegerRunsV1(window, signed);
   }
 
-  /** Returns the length of the run at the window's position without moving. */
+  /** Returns the number of values in the next run, without consuming it. */
   abstract int peekLength();
 
-  /** Decodes the run at the window's position. Its length was returned by {@link #peekLength}. */
+  /** Decodes the next run. {@code length} must be the result of {@link #peekLength}. */
   abstract void decode(long[] target, int from, int length);
 
   /**
-   * Decodes consecutive runs as long as the subclass has a fast path for their kind, they end
-   * before {@code end}, and they are completely inside the window. This speeds up columns with few
-   * different values, which have a run for every few rows.
+   * A fast path that decodes several consecutive runs. It stops at a run of a kind that the
+   * subclass cannot handle quickly, at a run that extends past {@code end}, or at a run that is not
+   * completely buffered. It speeds up columns with few distinct values, which have many short runs.
    *
    * @return position in the target after the last decoded value; {@code from} if there was none
    */
@@ -53,13 +53,14 @@ abstract class IntegerRuns {
   }
 
   /**
-   * If the run at the window's position repeats one number, stores the number in {@link
-   * #repeatedValue}, moves past the run and returns its length. Otherwise returns 0.
+   * If the next run repeats one number, stores the number in {@link #repeatedValue}, moves past the
+   * run and returns its length. Otherwise returns 0.
    */
   abstract int readRepeatedRun();
 
   /**
-   * Skips values that are known to equal {@code value} without decoding them.
+   * Skips up to {@code count} values without decoding them, as long as they belong to runs that
+   * repeat {@code value}.
    *
    * @return number of skipped values; the next value may equal {@code value} too
    */
@@ -157,7 +158,7 @@ abstract class IntegerRuns {
     skip(positions.next());
   }
 
-  /** Reads one byte, which must be inside the window. */
+  /** Reads one byte, which must already be buffered in the {@link ByteWindow}. */
   final int readByte() {
     if (window.position >= window.limit) {
       throw new CorruptStreamException("a run of integers is cut off");

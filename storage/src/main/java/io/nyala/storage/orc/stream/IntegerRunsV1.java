@@ -2,8 +2,7 @@ package io.nyala.storage.orc.stream;
 
 /**
  * Decodes run-length encoding version 1. A first byte from 0 to 127 begins a run of 3 to 130 values
- * with a constant difference. A negative first byte gives the number of literal values that follow,
- * negated.
+ * with a constant difference. A negative first byte, -n, is followed by n literal values.
  */
 final class IntegerRunsV1 extends IntegerRuns {
   private static final int MIN_REPEAT = 3;

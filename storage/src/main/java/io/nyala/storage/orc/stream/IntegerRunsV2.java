@@ -18,7 +18,7 @@ final class IntegerRunsV2 extends IntegerRuns {
   private static final int DELTA = 3;
   private static final int MIN_REPEAT = 3;
 
-  /** Widest value that one 8-byte load always contains, at any bit offset within the first byte. */
+  /** Largest bit width that can be unpacked with one 8-byte load, at any bit offset. */
   private static final int MAX_LOADED_WIDTH = 56;
 
   private static final int[] BIT_WIDTHS = {
@@ -106,7 +106,9 @@ final class IntegerRunsV2 extends IntegerRuns {
     return at;
   }
 
-  /** Handles short repeats, and deltas with a fixed width of 0 and a difference of 0. */
+  /**
+   * Recognizes two kinds of repeated runs: short repeats, and delta runs whose delta is always 0.
+   */
   @Override
   int readRepeatedRun() {
     int start = window.position;

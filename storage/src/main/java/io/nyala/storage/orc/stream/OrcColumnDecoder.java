@@ -5,15 +5,15 @@ import io.nyala.storage.column.ColumnRows;
 
 /**
  * Decodes one column of one stripe, in ascending row order only. Rows that are not requested are
- * skipped, with the row index if there is one. Not thread-safe; another thread may continue after a
- * safe hand-over.
+ * skipped, with the row index if there is one. Not thread-safe; it can be passed to another thread
+ * with proper synchronization.
  */
 public final class OrcColumnDecoder implements ColumnRows {
   private final ColumnValues values;
   private final int rowsPerGroup;
   private long row;
 
-  /** Returns the positions of a column's streams at the beginning of a row group. */
+  /** Looks up the positions of a column's streams at the beginning of a row group. */
   @FunctionalInterface
   public interface RowIndexLookup {
     RowIndexPositions positions(int rowGroup);
@@ -33,7 +33,7 @@ public final class OrcColumnDecoder implements ColumnRows {
   /**
    * Decodes rows of the stripe.
    *
-   * @param from first row; must not be below the end of an earlier call's rows
+   * @param from first row; must come after all rows that earlier calls have read
    * @throws CorruptStreamException if the streams are damaged
    */
   @Override
@@ -44,8 +44,8 @@ public final class OrcColumnDecoder implements ColumnRows {
   }
 
   @Override
-  public boolean isSelective() {
-    return values.isSelective();
+  public boolean supportsSelectiveRead() {
+    return values.supportsSelectiveRead();
   }
 
   @Override

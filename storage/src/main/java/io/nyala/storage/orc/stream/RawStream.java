@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of one stream as they are stored in the file, or only the parts that the selected row
- * groups need. Parts are added in order; immutable afterwards.
+ * The undecoded bytes of one ORC stream. It may contain only the parts that the selected row groups
+ * need. Parts are added in ascending order, and the object does not change after decoding has
+ * begun.
  */
 public final class RawStream {
   private final List<Part> parts = new ArrayList<>();

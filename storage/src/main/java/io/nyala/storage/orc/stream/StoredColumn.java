@@ -10,14 +10,14 @@ import org.apache.orc.TypeDescription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A top-level or child column of a file, with the types in which it is stored and read.
+ * A top-level or child column of an ORC file, with its stored type and the table's type.
  *
  * @param type the table's type; the file's type converts to it without changing a value
  * @param fileType the file's type
- * @param elementCount for a column below a list or map: number of values in the file that are not
- *     NULL, 0 if unknown. -1 for a column with one value per row
- * @param children the child columns, in the order of the table's type; for a union, its members.
- *     Null for those that are not read or that the file does not have
+ * @param elementCount the number of non-NULL values in the file (0 if unknown) if the column is
+ *     inside a list or map; -1 if it has one value per row
+ * @param children the child columns, in the order of the table's type; for a union, its members. An
+ *     entry is null if the child is not read or is missing from the file
  */
 public record StoredColumn(
     DataType type,

@@ -4,9 +4,9 @@ import io.nyala.spi.memory.MemoryContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Properties of a file that the decoders of all columns need.
+ * The file-level properties and resources that all column decoders of one ORC file share.
  *
- * @param decompressor used by these decoders only; null for a file without compression
+ * @param decompressor must not be shared with other files; null for a file without compression
  * @param chunkSize largest decompressed size of a chunk
  * @param rowsPerGroup number of rows in a row group; 0 without row index
  * @param hybridCalendar whether dates before 1582 are in the Julian calendar

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * them.
  *
  * @param streams the streams that exist and were read
- * @param index finds the row groups of the stripe; null if the row index was not read
- * @param children parallel to the children of {@code column}
+ * @param index looks up the stream positions of each row group; null if the row index was not read
+ * @param children one entry for each child of {@code column}, in the same order
  * @param zone the writer's time zone, for timestamps
  * @param rows number of rows in the stripe
+ * @param fileContext the file's compression, calendar, total row count and memory account
  */
 public record StripeColumn(
     StoredColumn column,
@@ -34,19 +35,25 @@ public record StripeColumn(
     List<@Nullable StripeColumn> children,
     TimeZone zone,
     long rows,
-    StreamFormat format) {
+    StreamFormat fileContext) {
   /** Estimated ratio of the length of strings to the length of their compressed stream. */
   private static final int ESTIMATED_COMPRESSION_RATIO = 3;
 
   private static final TimeZone UTC = TimeZone.getTimeZone("UTC");
   private static final LocalDateTime TIMESTAMP_BASE = LocalDateTime.of(2015, 1, 1, 0, 0);
 
-  /** Returns the largest heap size of the windows over {@code streams} streams. */
-  public static long windowBytes(int streams, int chunkSize) {
-    return streams * ByteWindow.maxBytes(chunkSize);
+  /**
+   * Returns the maximum heap bytes of the decompression buffers ({@link ByteWindow}) for the given
+   * number of streams.
+   */
+  public static long maxDecompressionBufferBytes(int streamCount, int chunkSize) {
+    return streamCount * ByteWindow.maxBytes(chunkSize);
   }
 
-  /** Returns the estimated heap size of the column after it was decoded and packed. */
+  /**
+   * Returns the estimated heap size of the column after it has been decoded and packed for the
+   * cache.
+   */
   public long decodedBytes() {
     long values = estimatedValueCount();
     return switch (column.fileType().getCategory()) {
@@ -64,7 +71,7 @@ public record StripeColumn(
   private long estimatedValueCount() {
     return column.elementCount() < 0
         ? rows
-        : (long) ((double) column.elementCount() * rows / Math.max(1, format.rows()));
+        : (long) ((double) column.elementCount() * rows / Math.max(1, fileContext.rows()));
   }
 
   private long textBytes(long count) {
@@ -84,10 +91,10 @@ public record StripeColumn(
   /**
    * Creates the column's decoder.
    *
-   * @throws CorruptStreamException for an encoding that the format does not have
+   * @throws CorruptStreamException if the encoding is not valid in ORC
    */
   public OrcColumnDecoder decoder() {
-    return new OrcColumnDecoder(newColumnValues(), isIndexed() ? format.rowsPerGroup() : 0);
+    return new OrcColumnDecoder(newColumnValues(), isIndexed() ? fileContext.rowsPerGroup() : 0);
   }
 
   private boolean isIndexed() {
@@ -99,7 +106,10 @@ public record StripeColumn(
     return new ColumnValues(present, decoder(column.fileType()), index);
   }
 
-  /** Returns the values of the child columns. Columns that are not read have only NULLs. */
+  /**
+   * Returns decoders for the child columns. The decoder of a child that is not read returns only
+   * NULLs.
+   */
   private List<ColumnValues> childValues(List<DataType> types) {
     List<ColumnValues> childValues = new ArrayList<>(types.size());
     for (int i = 0; i < types.size(); i++) {
@@ -117,7 +127,7 @@ public record StripeColumn(
       case DATE ->
           new NumberDecoders.Integers(
               openIntegerRuns(Kind.DATA, true),
-              format.hybridCalendar() ? StripeColumn::gregorianDay : null);
+              fileContext.hybridCalendar() ? StripeColumn::gregorianDay : null);
       case FLOAT -> new NumberDecoders.Floating(openWindow(Kind.DATA), Float.BYTES);
       case DOUBLE -> new NumberDecoders.Floating(openWindow(Kind.DATA), Double.BYTES);
       case DECIMAL ->
@@ -131,10 +141,10 @@ public record StripeColumn(
       case STRING, VARCHAR, BINARY -> newStringDecoder(false);
       case CHAR -> newStringDecoder(true);
       case LIST, MAP ->
-          new RangeValues(
+          new ListAndMapDecoder(
               openIntegerRuns(Kind.LENGTH, false),
               childValues(column.type().children()),
-              format.memory());
+              fileContext.memory());
       case STRUCT -> new StructValues(childValues(column.type().children()));
       case UNION ->
           new UnionValues(
@@ -145,7 +155,8 @@ public record StripeColumn(
 
   private ValueDecoder newTimestampDecoder(TimeZone clock) {
     boolean utc = clock.hasSameRules(UTC);
-    LongUnaryOperator calendar = format.hybridCalendar() ? StripeColumn::gregorianMillis : null;
+    LongUnaryOperator calendar =
+        fileContext.hybridCalendar() ? StripeColumn::gregorianMillis : null;
     long base = TIMESTAMP_BASE.atZone(clock.toZoneId()).toEpochSecond();
     return new TimestampDecoder(
         openIntegerRuns(Kind.DATA, true),
@@ -197,7 +208,7 @@ public record StripeColumn(
   private ByteWindow openWindow(Kind kind) {
     RawStream raw = streams.get(kind);
     return new ByteWindow(
-        raw == null ? new RawStream(0) : raw, format.decompressor(), format.chunkSize());
+        raw == null ? new RawStream(0) : raw, fileContext.decompressor(), fileContext.chunkSize());
   }
 
   private IntegerRuns openIntegerRuns(Kind kind, boolean signed) {

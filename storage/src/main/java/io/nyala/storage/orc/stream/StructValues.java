@@ -17,8 +17,8 @@ record StructValues(List<ColumnValues> fields) implements ValueDecoder {
   }
 
   @Override
-  public boolean isSelective(boolean nullable) {
-    return !nullable && fields.stream().anyMatch(ColumnValues::isSelective);
+  public boolean supportsSelectiveRead(boolean nullable) {
+    return !nullable && fields.stream().anyMatch(ColumnValues::supportsSelectiveRead);
   }
 
   @Override
@@ -29,7 +29,7 @@ record StructValues(List<ColumnValues> fields) implements ValueDecoder {
         fields.stream()
             .map(
                 field ->
-                    field.isSelective()
+                    field.supportsSelectiveRead()
                         ? field.read(count, rows, selectedCount)
                         : LazyRowViews.select(field.read(count), rows, selectedCount))
             .toList());

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes timestamps as local times. One stream has the seconds since 2015-01-01 in the writer's
  * time zone. The other has the nanoseconds; their lowest three bits encode the number of trailing
- * zeros. As in every ORC reader, a timestamp before 1970 with a fraction of at least a millisecond
- * belongs to the second before the stored one.
+ * zeros. As in every ORC reader, one second is subtracted if the timestamp is before 1970 and its
+ * fraction is at least one millisecond.
  */
 final class TimestampDecoder implements ValueDecoder {
   private static final int NANOS_PER_MILLI = 1_000_000;

@@ -11,17 +11,18 @@ interface ValueDecoder {
    * @param count number of rows
    * @param nonNullCount number of these rows that are not null, which is the number of values in
    *     the stream
-   * @param nulls marks the NULL rows; a null reference if there are none; becomes part of the
-   *     vector
+   * @param nulls marks the NULL rows; {@code null} if there are none. The returned vector takes
+   *     ownership of the array
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls);
 
   /**
-   * Returns whether {@link #read(int, boolean[], int[], int)} is cheaper than reading all rows.
+   * Returns whether this decoder supports selective reads with {@link #read(int, boolean[], int[],
+   * int)}, which are cheaper than reading all rows.
    *
    * @param nullable whether some of the rows may be null
    */
-  default boolean isSelective(boolean nullable) {
+  default boolean supportsSelectiveRead(boolean nullable) {
     return false;
   }
 

@@ -2,7 +2,7 @@
  * Decodes ORC streams: the bytes of a file become the arrays of vectors, one batch at a time. Which
  * streams and row groups are read is decided in {@code io.nyala.storage.orc}.
  *
- * <p>Nothing here trusts its input. A damaged stream causes a {@link
+ * <p>The decoders validate their input. A damaged stream causes a {@link
  * io.nyala.storage.orc.stream.CorruptStreamException}, never an endless loop or an allocation that
  * is much larger than the bytes that were read.
  *

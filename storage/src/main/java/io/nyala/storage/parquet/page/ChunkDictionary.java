@@ -11,16 +11,17 @@ import org.jspecify.annotations.Nullable;
  * The dictionary of a column chunk, converted to the column's type once.
  *
  * <p>A small dictionary of strings is passed on as a dictionary vector, so that filters and GROUP
- * BY can work on entry numbers. For a large one each batch gets copies of its own strings;
- * otherwise every batch that is kept would hold the whole dictionary in memory. Numbers and times
- * are always copied out of the dictionary into flat vectors, because loops over plain arrays are
- * faster.
+ * BY can work on entry numbers. If the dictionary is large, each batch gets copies of its strings
+ * instead. Otherwise any retained batch would keep the whole dictionary in memory. Numbers and
+ * times are always copied out of the dictionary into flat vectors, because loops over plain arrays
+ * are faster.
  */
 final class ChunkDictionary {
   private static final int MAX_SHARED_DICTIONARY_BYTES = 128 << 10;
   private static final int MAX_SHARED_DICTIONARY_ENTRIES = 16 << 10;
 
-  private final FlatVector entries; // the last entry is NULL and has no number in the file
+  // The last entry is an added NULL, which the file's dictionary does not contain.
+  private final FlatVector entries;
   private final int size;
   private final boolean sharedWithVectors;
   private final @Nullable FlatVector withoutNull;
@@ -75,7 +76,7 @@ final class ChunkDictionary {
   }
 
   /**
-   * Returns the column with the given entry numbers.
+   * Returns a vector with the dictionary values for the given entry numbers.
    *
    * @param ids entry numbers, which may include {@link #nullId} if {@code withNulls} is true; the
    *     array becomes part of the vector

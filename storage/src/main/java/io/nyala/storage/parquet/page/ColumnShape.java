@@ -12,9 +12,10 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
  * @param maxRepetition number of lists and maps that contain a value
  * @param maxDefinition definition level of a value that is not null
  * @param conversion converts a {@code LongVector} (BOOLEAN, INT32, INT64), a {@code DoubleVector}
- *     (FLOAT, DOUBLE) or a {@code BytesVector} (other types, with padding after the last byte) to
- *     the column's own vector; applied to a dictionary only once
- * @param kind kind of the column's own vector
+ *     (FLOAT, DOUBLE) or a {@code BytesVector} (other types, with padding after the last byte) to a
+ *     vector of the table's type. For dictionary-encoded pages it is applied once, to the
+ *     dictionary
+ * @param kind physical kind of the converted vector
  */
 public record ColumnShape(
     PrimitiveTypeName type,

@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The page of a column that is being decoded, with the column's dictionary. The caller reads the
- * levels and from them determines how many values to read. Not thread-safe.
+ * Decodes the values of the current page of a column chunk, and holds the chunk's dictionary. The
+ * caller reads the repetition and definition levels, and uses them to determine how many values to
+ * read. Not thread-safe.
  */
 final class CurrentPage {
   private final ColumnShape shape;
@@ -61,12 +62,15 @@ final class CurrentPage {
     open(pages.get(number));
     openPageIndex = number;
     if (values instanceof DeltaStrings.Prefixed strings && strings.continuesPreviousPage()) {
-      strings.continueFrom(previousPage == null ? lastStrings(pages, number) : previousPage);
+      strings.continueFrom(
+          previousPage == null ? findPreviousStringDecoder(pages, number) : previousPage);
     }
   }
 
-  /** Returns the strings of the nearest earlier page that has any. */
-  private DeltaStrings.Prefixed lastStrings(List<DataPage> pages, int number) {
+  /**
+   * Returns the string decoder of the nearest earlier page that contains prefix-encoded strings.
+   */
+  private DeltaStrings.Prefixed findPreviousStringDecoder(List<DataPage> pages, int number) {
     for (int i = number - 1; i >= 0; i--) {
       CurrentPage previousPage = new CurrentPage(shape, codec, dictionaryPage);
       previousPage.open(pages, i);
@@ -107,10 +111,10 @@ final class CurrentPage {
   }
 
   /**
-   * Returns the levels of a page; null if they are all 0.
+   * Returns a decoder for a page's repetition or definition levels; null if the maximum level is 0.
    *
-   * @param size length in bytes; -1 if the levels begin with their length. Some writers also write
-   *     levels that are all 0, which are skipped
+   * @param size length in bytes; -1 if the levels have a length prefix. Some writers store levels
+   *     even if the maximum is 0; these bytes are skipped
    */
   private static @Nullable RunLengths openLevels(PageCursor in, int max, int size) {
     if (max == 0) {
@@ -157,8 +161,8 @@ final class CurrentPage {
    *
    * @param count number of positions in the vector
    * @param nonNullCount number of these positions that are not null
-   * @param nulls marks the NULL positions; a null reference if there are none; becomes part of the
-   *     vector
+   * @param nulls marks the NULL positions; {@code null} if there are none. The returned vector
+   *     takes ownership of the array
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
     RunLengths idDecoder = dictionaryIds;
@@ -195,12 +199,12 @@ final class CurrentPage {
   }
 
   /**
-   * Reads the next values, but only those at some positions, and skips the others.
+   * Reads the selected values among the next {@code count} positions, and skips the others.
    *
    * @param count number of positions
    * @param nonNullCount number of these positions that are not null
-   * @param nulls marks the NULL positions; a null reference if there are none; not modified and not
-   *     kept
+   * @param nulls marks the NULL positions; {@code null} if there are none. The array is neither
+   *     modified nor retained
    * @param selectedPositions the positions to read, ascending; the last one is {@code count - 1}
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls, int[] selectedPositions) {

@@ -7,11 +7,11 @@ import org.apache.parquet.format.Encoding;
  * version the levels come first and are not compressed. In the first version levels and values are
  * compressed together.
  *
- * @param firstRow number of the first row in the row group
+ * @param firstRow number of the page's first row within the row group
  * @param rows number of rows in the page; -1 for a dictionary page
  * @param values number of values, including nulls
- * @param levelBytes second version: length of the repetition levels, then of the definition levels;
- *     null for the first version
+ * @param levelBytes the byte lengths of the repetition levels and the definition levels in a
+ *     version 2 page; null for a version 1 page
  * @param compressed whether the page is compressed
  * @param size decompressed size of the page, including the levels
  * @param bytes the page's bytes, followed by padding after {@code length}

@@ -2,8 +2,8 @@ package io.nyala.storage.parquet.page;
 
 /**
  * Decodes DELTA_BINARY_PACKED. The encoding stores the difference of each value to the one before.
- * The smallest difference of a block is subtracted from all differences of the block, which are
- * then packed in miniblocks with one bit width each.
+ * Within a block, the smallest difference is subtracted from every difference. The results are
+ * bit-packed in miniblocks, each with its own bit width.
  */
 final class DeltaIntegers extends PageValues {
   private static final int MAX_BLOCK_SIZE = 1 << 16;

@@ -83,8 +83,8 @@ final class DeltaStrings {
   }
 
   /**
-   * Decodes DELTA_BYTE_ARRAY: each value is stored as the length of the prefix that it shares with
-   * the value before, and the rest. In files of Parquet's Java library before version 1.8 the first
+   * Decodes DELTA_BYTE_ARRAY: each value is stored as a prefix length and a suffix. The prefix is
+   * shared with the previous value. In files of Parquet's Java library before version 1.8 the first
    * value of a page may share a prefix with the last value of the page before (PARQUET-246).
    */
   static final class Prefixed extends PageValues {
@@ -107,7 +107,7 @@ final class DeltaStrings {
     /**
      * Takes the last value of the previous page as the prefix source for this page's first value.
      *
-     * @param previousPage strings of the page before; all of them are skipped
+     * @param previousPage the decoder of the previous page; this method advances it to its end
      */
     void continueFrom(Prefixed previousPage) {
       previousPage.skip(previousPage.prefixLengths.length - previousPage.next);

@@ -27,8 +27,8 @@ public final class LeafDecoder {
   /**
    * Creates a decoder.
    *
-   * @param slotDefinitionLevel lowest definition level at which an entry has a position in the
-   *     vector
+   * @param slotDefinitionLevel lowest definition level at which an entry occupies a position (as a
+   *     value or NULL) in the vector
    */
   public LeafDecoder(
       ColumnShape shape,
@@ -70,7 +70,7 @@ public final class LeafDecoder {
         VectorPieces.join(collected.pieces));
   }
 
-  /** The parts of a batch that come from several pages. */
+  /** Collects the values and levels of one batch, which can span several pages. */
   private static final class BatchParts {
     private final List<Vector> pieces = new ArrayList<>(1);
     private int[] repetitionLevels = new int[0];
@@ -78,7 +78,7 @@ public final class LeafDecoder {
     private int count;
   }
 
-  /** Reads whole rows and adds them to a batch. Without a batch, skips the rows. */
+  /** Reads whole rows and adds them to {@code into}. Skips the rows if {@code into} is null. */
   private void readRows(int rows, @Nullable BatchParts into) {
     int rowsStarted = 0;
     while (true) {
@@ -98,7 +98,7 @@ public final class LeafDecoder {
         readPiece(first, into);
       }
       if (entryPosition < definitionLevels.length) {
-        return; // at the beginning of the next row
+        return; // The loop stopped at the first entry of the next row.
       }
     }
   }

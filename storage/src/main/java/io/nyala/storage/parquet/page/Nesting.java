@@ -4,20 +4,19 @@ import io.nyala.spi.type.DataType;
 import java.util.List;
 
 /**
- * Describes how the levels of leaf columns form nested values, as defined in the Dremel paper. A
- * node has one position for each entry of a leaf below it whose repetition level is at most {@code
- * repetition} and whose definition level is at least {@code definition}. So a top-level node has
- * one position per row, and an element node has one per element.
+ * A node in the type tree of a nested Parquet column. The tree describes how to assemble nested
+ * values from the repetition and definition levels of the leaf columns, as in the Dremel paper.
+ *
+ * <p>A leaf entry starts a new value of this node if its repetition level is at most {@code
+ * repetition} and its definition level is at least {@code definition}. A top-level node therefore
+ * has one value per row, and an element node has one value per list element.
  */
 public sealed interface Nesting {
   int repetition();
 
   int definition();
 
-  /**
-   * Returns the index of the leaf column from whose levels this node's NULLs and lengths are
-   * computed. It is the node itself or one of its descendants.
-   */
+  /** Returns the index of the leaf column whose levels determine this node's NULLs and lengths. */
   int witness();
 
   /** A leaf column. */
@@ -39,7 +38,8 @@ public sealed interface Nesting {
    *
    * @param present lowest definition level at which the list or map is not NULL
    * @param item lowest definition level at which it has an element
-   * @param items the elements of a list; the keys and the values of a map
+   * @param items the child nodes: one for the elements of a list, or two for the keys and values of
+   *     a map
    */
   record Range(
       int repetition, int definition, int witness, int present, int item, List<Nesting> items)

@@ -61,7 +61,7 @@ public final class ParquetColumnDecoder implements ColumnRows {
    * Returns true, because a selective read does not decompress pages that contain no selected row.
    */
   @Override
-  public boolean isSelective() {
+  public boolean supportsSelectiveRead() {
     return true;
   }
 

@@ -107,8 +107,8 @@ final class PlainValues {
   }
 
   /**
-   * Decodes byte strings that each have a 4-byte length prefix. All strings of a call are copied
-   * with one array copy, including the prefixes.
+   * Decodes byte strings that each have a 4-byte length prefix. The strings that one call reads are
+   * copied with one array copy, including the prefixes.
    */
   static final class Strings extends PageValues {
     private final PageCursor in;

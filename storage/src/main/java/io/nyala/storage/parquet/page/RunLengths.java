@@ -24,7 +24,7 @@ final class RunLengths {
   /**
    * Creates a decoder.
    *
-   * @param in contains only the integers
+   * @param in a cursor over exactly the encoded integers
    */
   RunLengths(PageCursor in, int bitWidth) {
     if (bitWidth < 0 || bitWidth > MAX_WIDTH) {

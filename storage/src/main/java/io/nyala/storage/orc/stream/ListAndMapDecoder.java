@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes lists and maps: a stream of lengths, and the elements of all values one after the other.
+ * Decodes LIST and MAP columns. One stream contains the length of each list or map. The child
+ * columns contain the elements of all rows, concatenated.
  */
-final class RangeValues implements ValueDecoder {
+final class ListAndMapDecoder implements ValueDecoder {
   private final IntegerRuns lengths;
   private final List<ColumnValues> elements;
   private final MemoryContext memory;
@@ -19,10 +20,11 @@ final class RangeValues implements ValueDecoder {
   /**
    * Creates a decoder.
    *
-   * @param elements the elements of lists; the keys and the values of maps
+   * @param elements the child decoders: one for the elements of a list, or two for the keys and
+   *     values of a map
    * @param memory charged if a batch has an unusually large number of elements
    */
-  RangeValues(IntegerRuns lengths, List<ColumnValues> elements, MemoryContext memory) {
+  ListAndMapDecoder(IntegerRuns lengths, List<ColumnValues> elements, MemoryContext memory) {
     this.lengths = lengths;
     this.elements = elements;
     this.memory = memory;
@@ -49,7 +51,7 @@ final class RangeValues implements ValueDecoder {
   }
 
   @Override
-  public boolean isSelective(boolean nullable) {
+  public boolean supportsSelectiveRead(boolean nullable) {
     return true;
   }
 
