@@ -145,7 +145,11 @@
     <checkstyle.version>11.1.0</checkstyle.version>
 
     <nyala.build.dir>${maven.multiModuleProjectDirectory}/.mvn</nyala.build.dir>
-    <nyala.test.argLine>-Xmx1g -Djava.net.preferIPv4Stack=true</nyala.test.argLine>
+    <!-- Test JVMs live for minutes. The optimizing compiler (C2) would take more CPU time than it saves. -->
+    <nyala.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</nyala.test.jvm>
+    <nyala.test.argLine>-Xmx1g -Djava.net.preferIPv4Stack=true ${nyala.test.jvm}</nyala.test.argLine>
+    <!-- The same for the processes of sandboxes. Derby need not sync its log: no test kills the metastore. -->
+    <nyala.test.sandbox.jvm>-XX:TieredStopAtLevel=1 -Dderby.system.durability=test</nyala.test.sandbox.jvm>
     <!-- processes that share a module's test classes: most classes keep one core busy -->
     <nyala.test.forks>2</nyala.test.forks>
   </properties>
@@ -395,6 +399,9 @@
             <argLine>${nyala.test.argLine}</argLine>
             <forkCount>${nyala.test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <NYALA_SANDBOX_JAVA_OPTIONS>${nyala.test.sandbox.jvm}</NYALA_SANDBOX_JAVA_OPTIONS>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

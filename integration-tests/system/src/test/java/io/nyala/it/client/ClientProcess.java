@@ -40,6 +40,7 @@ final class ClientProcess {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx256m");
+    command.add("-XX:TieredStopAtLevel=1");
     command.add("-Djava.security.krb5.conf=" + layout.krb5Conf());
     command.add("-Djava.security.auth.login.config=" + jaas);
     command.add("-Djavax.security.auth.useSubjectCredsOnly=false");

@@ -52,6 +52,7 @@ public final class ManagedProcess {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     installation.options(specification.library()).ifPresent(file -> command.add("@" + file));
     command.addAll(specification.jvmOptions());
+    command.addAll(jvmOptionsOfEnvironment());
     command.add("-Djava.net.preferIPv4Stack=true");
     command.add("-Djava.io.tmpdir=" + layout.temporaryDirectory(name));
     Path conf = layout.configuration(specification.configuration());
@@ -73,6 +74,12 @@ public final class ManagedProcess {
     builder.environment().remove("KRB5CCNAME");
     builder.environment().remove("CLASSPATH");
     writePidFile(builder.start().toHandle());
+  }
+
+  /** Returns the JVM options that the environment adds to every process of a sandbox. */
+  private static List<String> jvmOptionsOfEnvironment() {
+    String options = System.getenv("NYALA_SANDBOX_JAVA_OPTIONS");
+    return options == null || options.isBlank() ? List.of() : List.of(options.strip().split("\\s+"));
   }
 
   private void writePidFile(ProcessHandle handle) throws IOException {
