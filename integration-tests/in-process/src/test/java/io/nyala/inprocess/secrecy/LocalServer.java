@@ -74,7 +74,7 @@ import org.jspecify.annotations.Nullable;
  * A coordinator and an executor in this process, over files of a directory: everything between a
  * client's statement and the disk is the real thing, but for the metastore and the policies.
  */
-final class LocalServer implements AutoCloseable {
+public final class LocalServer implements AutoCloseable {
   private static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-01-02T03:04:05Z"), ZoneOffset.UTC);
 
@@ -103,17 +103,17 @@ final class LocalServer implements AutoCloseable {
    * @param directory for all of its files
    * @param databases that there are
    */
-  LocalServer(Path directory, List<String> databases) throws TException {
+  public LocalServer(Path directory, List<String> databases) throws TException {
     this(directory, databases, "file", LocalFiles.class, false);
   }
 
   /** A server that acts for users in a file system which knows them. */
-  static LocalServer ofUsers(Path directory) throws TException {
+  public static LocalServer ofUsers(Path directory) throws TException {
     return new LocalServer(directory, List.of("default"), "users", UserFiles.class, false);
   }
 
   /** A server whose statements wait for each other. */
-  static LocalServer withLocks(Path directory) throws TException {
+  public static LocalServer withLocks(Path directory) throws TException {
     return new LocalServer(directory, List.of("default"), "file", LocalFiles.class, true);
   }
 
@@ -130,7 +130,7 @@ final class LocalServer implements AutoCloseable {
   /**
    * A server that caches plans, and finds a directory of the cluster hdfs://nyala in a local one.
    */
-  static LocalServer mounting(Path directory, String path, Path local) throws TException {
+  public static LocalServer mounting(Path directory, String path, Path local) throws TException {
     Map<String, String> mount =
         Map.of(
             "fs.hdfs.impl",
@@ -196,19 +196,20 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** A session of a user, whose statements run one after another. */
-  Client client(String user, AccessControl policies) {
+  public Client client(String user, AccessControl policies) {
     UserIdentity identity = new UserIdentity(user, user + "@TEST", Set.of(), "127.0.0.1");
     return new Client(driver(policies), sessions.open(identity, 1));
   }
 
   /** As coordinators answer the policy admin what a statement comes to. */
-  String compileUnder(AccessControl drafts, UserIdentity identity, String database, String sql) {
+  public String compileUnder(
+      AccessControl drafts, UserIdentity identity, String database, String sql) {
     return driver(new TestAccessControl())
         .compileWithPolicies(owned(drafts), Session.withoutClient(identity, database, CLOCK), sql);
   }
 
   /** What metadata calls are answered by. */
-  MetadataService metadata(AccessControl policies) {
+  public MetadataService metadata(AccessControl policies) {
     return new MetadataService(
         new MetastoreListing(storage.catalog().metastore(), storage.constraints()),
         owned(policies),
@@ -244,7 +245,7 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Changes a table as another server might. */
-  void alter(String table, Map<String, String> parameters) {
+  public void alter(String table, Map<String, String> parameters) {
     storage.tableEditor().alterParameters(new TableName("default", table), "somebody", parameters);
   }
 
@@ -253,8 +254,8 @@ final class LocalServer implements AutoCloseable {
    *
    * @param visible the writes that readers see, in the text form of Hive's list
    */
-  void addTransactional(String name, String location, List<FieldSchema> columns, String visible)
-      throws TException {
+  public void addTransactional(
+      String name, String location, List<FieldSchema> columns, String visible) throws TException {
     StorageDescriptor descriptor = StorageFormats.descriptor(StorageFormats.orc(Map.of()));
     descriptor.setCols(columns);
     descriptor.setLocation(location);
@@ -272,12 +273,13 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Aborts the transactions of all running writes, as an administrator or a time limit does. */
-  void abortWriters() {
+  public void abortWriters() {
     metastore.abortWriters();
   }
 
   /** Adds an Iceberg table as its Hive catalog does, but with outdated columns. */
-  void addIceberg(String name, String location, Map<String, String> parameters) throws TException {
+  public void addIceberg(String name, String location, Map<String, String> parameters)
+      throws TException {
     StorageDescriptor descriptor = StorageFormats.descriptor(StorageFormats.text(Map.of()));
     descriptor.setCols(List.of(new FieldSchema("outdated", "int", "")));
     descriptor.setLocation(location);
@@ -295,18 +297,18 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Does the first half of what the metastore does to drop the partitions of a table. */
-  void beginToDropPartitions(String table) throws TException {
+  public void beginToDropPartitions(String table) throws TException {
     metastore.deletePartitionValues("default", table);
     storage.catalog().invalidate(new TableName("default", table));
   }
 
   /** A function that nobody can call here. */
-  void addFunction(String database, String name) {
+  public void addFunction(String database, String name) {
     storage.functions().create(new StoredFunction(database, name, "no.Class", "", List.of()));
   }
 
   /** Does something while the directory of a partition is on its way to another name. */
-  void whileMoving(String user, String table, String from, String to, Runnable meanwhile) {
+  public void whileMoving(String user, String table, String from, String to, Runnable meanwhile) {
     TableName name = new TableName("default", table);
     String location = storage.catalog().openSnapshot().table(name).orElseThrow().location();
     boolean unused =
@@ -319,7 +321,7 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Does something while somebody else has a lock on a table. */
-  void whileLocked(String table, TableLock kind, Runnable meanwhile) {
+  public void whileLocked(String table, TableLock kind, Runnable meanwhile) {
     long lock =
         storage
             .locks()
@@ -333,13 +335,13 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Whether a statement waits for a lock. */
-  boolean isWaiting() {
+  public boolean isWaiting() {
     return storage.locks().list(Optional.empty(), Optional.empty()).stream()
         .anyMatch(lock -> lock.state().equals("WAITING"));
   }
 
   /** Does something while a write of a table has begun. */
-  void whileWriting(String user, String table, Runnable meanwhile) {
+  public void whileWriting(String user, String table, Runnable meanwhile) {
     TableSnapshot written =
         storage.catalog().openSnapshot().table(new TableName("default", table)).orElseThrow();
     WriteTransaction write =
@@ -354,13 +356,13 @@ final class LocalServer implements AutoCloseable {
     write.abort();
   }
 
-  Path location(String table) {
+  public Path location(String table) {
     TableName name = new TableName("default", table);
     return Path.of(
         URI.create(storage.catalog().metastore().table(name).orElseThrow().location()).getPath());
   }
 
-  List<Column> columns(String table) {
+  public List<Column> columns(String table) {
     return storage
         .catalog()
         .openSnapshot()
@@ -370,7 +372,7 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Asks statements. */
-  final class Client {
+  public final class Client {
     private final QueryDriver driver;
     private final Session session;
     private final int number = clients.incrementAndGet();
@@ -381,7 +383,7 @@ final class LocalServer implements AutoCloseable {
       this.session = session;
     }
 
-    StatementOutcome ask(String sql) {
+    public StatementOutcome ask(String sql) {
       return ask(sql, () -> {});
     }
 
@@ -390,12 +392,12 @@ final class LocalServer implements AutoCloseable {
      *
      * @param meanwhile happens after the statement was allowed and before it reads
      */
-    StatementOutcome ask(String sql, Runnable meanwhile) {
+    public StatementOutcome ask(String sql, Runnable meanwhile) {
       return ask(sql, meanwhile, () -> {});
     }
 
     /** Asks while others do something after the statement has chosen its files. */
-    StatementOutcome askDuring(String sql, Runnable meanwhile) {
+    public StatementOutcome askDuring(String sql, Runnable meanwhile) {
       return ask(sql, () -> {}, meanwhile);
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param log lines of the operation log and of the progress bar, without times
  * @param error empty if it succeeded
  */
-record StatementOutcome(
+public record StatementOutcome(
     List<String> columns,
     List<List<@Nullable Object>> rows,
     long written,
@@ -22,7 +22,7 @@ record StatementOutcome(
     String error) {
 
   /** Returns the rows as text, with numbers in their usual form. */
-  String text() {
+  public String text() {
     return rows.stream()
         .map(
             row ->
@@ -37,12 +37,12 @@ record StatementOutcome(
         .toString();
   }
 
-  boolean succeeded() {
+  public boolean succeeded() {
     return error.isEmpty();
   }
 
   /** Empty if both tell the same. */
-  Optional<String> difference(StatementOutcome other) {
+  public Optional<String> difference(StatementOutcome other) {
     if (!error.equals(other.error)) {
       return Optional.of("one says '%s', the other '%s'".formatted(error, other.error));
     }
@@ -53,7 +53,7 @@ record StatementOutcome(
   }
 
   /** As {@link #difference}, but for the log: the other ran another plan. */
-  Optional<String> answerDifference(StatementOutcome other) {
+  public Optional<String> answerDifference(StatementOutcome other) {
     if (!error.equals(other.error)) {
       return Optional.of("one says '%s', the other '%s'".formatted(error, other.error));
     }

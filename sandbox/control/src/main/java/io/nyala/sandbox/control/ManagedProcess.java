@@ -79,7 +79,9 @@ public final class ManagedProcess {
   /** Returns the JVM options that the environment adds to every process of a sandbox. */
   private static List<String> jvmOptionsOfEnvironment() {
     String options = System.getenv("NYALA_SANDBOX_JAVA_OPTIONS");
-    return options == null || options.isBlank() ? List.of() : List.of(options.strip().split("\\s+"));
+    return options == null || options.isBlank()
+        ? List.of()
+        : List.of(options.strip().split("\\s+"));
   }
 
   private void writePidFile(ProcessHandle handle) throws IOException {

@@ -1,8 +1,10 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.security.AccessAction;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.noninterference;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,8 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.planner.testing.TestAccessControl;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.noninterference;
 
+import io.nyala.inprocess.secrecy.LocalServer;
 import io.nyala.spi.catalog.Column;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.noninterference;
 
 import io.nyala.inprocess.random.Choices;
 import io.nyala.spi.catalog.Column;

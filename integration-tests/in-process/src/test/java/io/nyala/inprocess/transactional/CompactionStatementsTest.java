@@ -1,9 +1,11 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.transactional;
 
 import static io.nyala.spi.security.AccessAction.ALTER;
 import static io.nyala.spi.security.AccessAction.SELECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import java.nio.file.Path;
 import java.util.List;

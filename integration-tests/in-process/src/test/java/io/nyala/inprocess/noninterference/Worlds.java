@@ -1,6 +1,8 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.noninterference;
 
 import io.nyala.inprocess.random.RandomTables;
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.type.TimestampValue;

@@ -1,8 +1,10 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.noninterference;
 
+import io.nyala.inprocess.noninterference.Worlds.Policy;
 import io.nyala.inprocess.random.Choices;
 import io.nyala.inprocess.random.Shrinker;
-import io.nyala.inprocess.secrecy.Worlds.Policy;
+import io.nyala.inprocess.secrecy.LocalServer;
+import io.nyala.inprocess.secrecy.StatementOutcome;
 import io.nyala.spi.catalog.Column;
 import java.util.List;
 import java.util.Map;

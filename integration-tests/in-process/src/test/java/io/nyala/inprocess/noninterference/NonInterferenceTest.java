@@ -1,8 +1,8 @@
-package io.nyala.inprocess.secrecy;
+package io.nyala.inprocess.noninterference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.inprocess.secrecy.Worlds.Policy;
+import io.nyala.inprocess.noninterference.Worlds.Policy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
