@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * seed and stays as a file in {@code target/secrecy}.
  */
 class NonInterferenceTest {
-  private static final int SCRIPTS = Integer.getInteger("nyala.secrecy.scripts", 40);
+  private static final int SCRIPTS = Integer.getInteger("nyala.secrecy.scripts", 120);
   private static final long SEED = Long.getLong("nyala.secrecy.seed", 1);
   private static final String STATE = System.getProperty("nyala.secrecy.state", "");
   private static final int MOST_FAILURES = Integer.getInteger("nyala.secrecy.failures", 10);
