@@ -283,7 +283,7 @@ final class RpcTlsTest {
         .isInstanceOfSatisfying(
             NyalaException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
-        .hasMessageContaining("nyala.tls.keystore must name");
+        .hasMessageContaining("nyala.tls.keystore must be set");
     assertThat(RpcTls.calling(named)).isPresent();
     SiteConfiguration defaults = new SiteConfiguration(Map.of());
     assertThat(RpcTls.listening(defaults)).isEmpty();
