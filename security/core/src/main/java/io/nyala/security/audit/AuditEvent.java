@@ -36,20 +36,20 @@ record AuditEvent(String service, String host, StatementText statementRecording)
     json.writeStartObject();
     json.writeNumberField("repoType", HIVE_SERVICE_DEFINITION_ID);
     json.writeStringField("repo", service);
-    writeText(json, "reqUser", entry.user());
+    writeText(json, "reqUser", entry.requester().user());
     json.writeStringField("evtTime", formatTime(entry.timeMillis()));
-    json.writeStringField("access", entry.action().toUpperCase(Locale.ROOT));
+    json.writeStringField("access", entry.access().action().toUpperCase(Locale.ROOT));
     writeText(json, "resource", resource(entry));
-    json.writeStringField("resType", entry.resourceType());
-    json.writeStringField("action", entry.action());
-    json.writeNumberField("result", entry.allowed() ? 1 : 0);
+    json.writeStringField("resType", entry.access().resourceType());
+    json.writeStringField("action", entry.access().action());
+    json.writeNumberField("result", entry.outcome().allowed() ? 1 : 0);
     json.writeStringField("agent", "nyala");
-    json.writeNumberField("policy", entry.policyId());
-    writeText(json, "reason", entry.reason());
+    json.writeNumberField("policy", entry.outcome().policyId());
+    writeText(json, "reason", entry.outcome().reason());
     json.writeStringField("enforcer", "ranger-acl");
-    json.writeStringField("sess", entry.sessionId());
+    json.writeStringField("sess", entry.requester().sessionId());
     json.writeStringField("cliType", "HIVESERVER2");
-    json.writeStringField("cliIP", entry.clientAddress());
+    json.writeStringField("cliIP", entry.requester().clientAddress());
     String statement = statementRecording.of(entry.statement());
     if (!statement.isEmpty()) {
       writeText(json, "reqData", statement);
@@ -60,25 +60,25 @@ record AuditEvent(String service, String host, StatementText statementRecording)
     json.writeNumberField("seq_num", sequenceNumber);
     json.writeNumberField("event_count", entry.count());
     json.writeNumberField("event_dur_ms", 0);
-    json.writeNumberField("policy_version", entry.policyVersion());
+    json.writeNumberField("policy_version", entry.outcome().policyVersion());
     writeExtraFields(json, entry);
     json.writeEndObject();
   }
 
   /** Writes the members that Ranger's events do not have. */
   private static void writeExtraFields(JsonGenerator json, AuditRecord entry) throws IOException {
-    writeText(json, "principal", entry.principal());
-    if (!entry.realUser().isEmpty()) {
-      writeText(json, "realUser", entry.realUser());
+    writeText(json, "principal", entry.requester().principal());
+    if (!entry.requester().realUser().isEmpty()) {
+      writeText(json, "realUser", entry.requester().realUser());
     }
-    json.writeStringField("queryId", entry.queryId());
-    json.writeNumberField("roleVersion", entry.roleVersion());
-    if (!entry.filterDigest().isEmpty()) {
-      json.writeStringField("rowFilterSha256", entry.filterDigest());
+    json.writeStringField("queryId", entry.requester().queryId());
+    json.writeNumberField("roleVersion", entry.outcome().roleVersion());
+    if (!entry.restrictions().filterDigest().isEmpty()) {
+      json.writeStringField("rowFilterSha256", entry.restrictions().filterDigest());
     }
-    if (!entry.maskedColumns().isEmpty()) {
+    if (!entry.restrictions().maskedColumns().isEmpty()) {
       json.writeArrayFieldStart("maskedColumns");
-      for (String column : entry.maskedColumns()) {
+      for (String column : entry.restrictions().maskedColumns()) {
         json.writeString(column);
       }
       json.writeEndArray();
@@ -86,9 +86,9 @@ record AuditEvent(String service, String host, StatementText statementRecording)
   }
 
   private static String resource(AuditRecord entry) {
-    return entry.columns().isEmpty()
-        ? entry.resource()
-        : entry.resource() + "/" + String.join(",", entry.columns());
+    return entry.access().columns().isEmpty()
+        ? entry.access().resource()
+        : entry.access().resource() + "/" + String.join(",", entry.access().columns());
   }
 
   private static void writeText(JsonGenerator json, String name, String value) throws IOException {

@@ -68,23 +68,10 @@ public final class LoginAudit {
       long count) {
     return new AuditRecord(
         clock.millis(),
-        user,
-        principal,
-        realUser,
-        address,
-        sessionId,
-        "",
-        ACTION,
-        "*",
-        "@global",
-        List.of(),
-        allowed,
-        -1,
-        -1,
-        -1,
-        reason,
-        "",
-        List.of(),
+        new AuditRecord.Requester(user, principal, realUser, address, sessionId, ""),
+        new AuditRecord.Access(ACTION, "*", "@global", List.of()),
+        AuditRecord.Outcome.withoutPolicy(allowed, reason),
+        AuditRecord.Restrictions.NONE,
         "",
         count);
   }

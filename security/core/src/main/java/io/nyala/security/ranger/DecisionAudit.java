@@ -85,22 +85,17 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
       List<String> maskedColumns) {
     return new AuditRecord(
         clock.millis(),
-        context.identity().user(),
-        context.identity().principal(),
-        context.identity().isImpersonated() ? context.identity().realUser() : "",
-        context.identity().clientAddress(),
-        context.sessionId(),
-        context.queryId(),
-        AccessAction.SELECT.rangerName(),
-        table.path(),
-        List.of(),
-        true,
-        policyId,
-        policySet.policyVersion(),
-        policySet.roleVersion(),
-        restrictionKind + APPLIES_SUFFIX,
-        filterDigest,
-        maskedColumns);
+        requesterOf(context),
+        new AuditRecord.Access(AccessAction.SELECT.rangerName(), table.path(), "@table", List.of()),
+        new AuditRecord.Outcome(
+            true,
+            policyId,
+            policySet.policyVersion(),
+            policySet.roleVersion(),
+            restrictionKind + APPLIES_SUFFIX),
+        new AuditRecord.Restrictions(filterDigest, maskedColumns),
+        "",
+        1);
   }
 
   private static Group groupOf(Verdict verdict) {
@@ -143,24 +138,27 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
     }
     return new AuditRecord(
         clock.millis(),
+        requesterOf(context),
+        new AuditRecord.Access(
+            group.action().rangerName(), group.resource(), group.type(), columns),
+        new AuditRecord.Outcome(
+            group.allowed(),
+            group.policyId(),
+            policySet == null ? -1 : policySet.policyVersion(),
+            policySet == null ? -1 : policySet.roleVersion(),
+            members.get(0).reason()),
+        AuditRecord.Restrictions.NONE,
+        context.statement(),
+        1);
+  }
+
+  private static AuditRecord.Requester requesterOf(AccessContext context) {
+    return new AuditRecord.Requester(
         context.identity().user(),
         context.identity().principal(),
         context.identity().isImpersonated() ? context.identity().realUser() : "",
         context.identity().clientAddress(),
         context.sessionId(),
-        context.queryId(),
-        group.action().rangerName(),
-        group.resource(),
-        group.type(),
-        columns,
-        group.allowed(),
-        group.policyId(),
-        policySet == null ? -1 : policySet.policyVersion(),
-        policySet == null ? -1 : policySet.roleVersion(),
-        members.get(0).reason(),
-        "",
-        List.of(),
-        context.statement(),
-        1);
+        context.queryId());
   }
 }

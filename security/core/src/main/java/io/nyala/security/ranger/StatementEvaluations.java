@@ -136,13 +136,15 @@ final class StatementEvaluations implements AutoCloseable {
 
   private static Decision decision(AuditRecord entry) {
     return new Decision(
-        entry.action(),
-        entry.resource(),
-        entry.maskedColumns().isEmpty() ? entry.columns() : entry.maskedColumns(),
-        entry.allowed(),
-        entry.policyId(),
-        entry.reason(),
-        entry.filterDigest());
+        entry.access().action(),
+        entry.access().resource(),
+        entry.restrictions().maskedColumns().isEmpty()
+            ? entry.access().columns()
+            : entry.restrictions().maskedColumns(),
+        entry.outcome().allowed(),
+        entry.outcome().policyId(),
+        entry.outcome().reason(),
+        entry.restrictions().filterDigest());
   }
 
   @Override

@@ -258,23 +258,10 @@ class AuditFileTest {
   private static AuditRecord entry(int policyId, long timeMillis) {
     return new AuditRecord(
         timeMillis,
-        "a\"b\n",
-        "a@R",
-        "hue",
-        "127.0.0.1",
-        "s",
-        "q",
-        "select",
-        "db/t",
-        "@column",
-        List.of("x", "y"),
-        true,
-        policyId,
-        1,
-        1,
-        "policy allows",
-        "",
-        List.of(),
+        new AuditRecord.Requester("a\"b\n", "a@R", "hue", "127.0.0.1", "s", "q"),
+        new AuditRecord.Access("select", "db/t", "@column", List.of("x", "y")),
+        new AuditRecord.Outcome(true, policyId, 1, 1, "policy allows"),
+        AuditRecord.Restrictions.NONE,
         "select x from t where y = 'secret'",
         1);
   }

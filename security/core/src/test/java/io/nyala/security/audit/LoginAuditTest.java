@@ -33,8 +33,10 @@ class LoginAuditTest {
     for (int i = 0; i < 100_000; i++) {
       logins.recordRefused("192.0.2.1", "x".repeat(1_000));
     }
-    assertThat(records).hasSize(10).allMatch(entry -> !entry.allowed() && entry.count() == 1);
-    assertThat(records.get(0).reason()).hasSizeLessThan(500);
+    assertThat(records)
+        .hasSize(10)
+        .allMatch(entry -> !entry.outcome().allowed() && entry.count() == 1);
+    assertThat(records.get(0).outcome().reason()).hasSizeLessThan(500);
     now.addAndGet(1_000);
     full = true;
     logins.recordRefused("192.0.2.1", "lost for want of room, but counted");

@@ -52,7 +52,7 @@ class RangerAccessControlTest {
         .isInstanceOf(NyalaException.class);
     assertThat(control.isVisible(alice(), FLIGHTS)).isFalse();
     assertThat(control.visible(alice(), List.of(FLIGHTS))).isEmpty();
-    assertThat(audited).singleElement().matches(entry -> !entry.allowed());
+    assertThat(audited).singleElement().matches(entry -> !entry.outcome().allowed());
   }
 
   @Test
@@ -173,7 +173,7 @@ class RangerAccessControlTest {
         COLUMNS.stream().map(name -> new AccessRequest(AccessAction.SELECT, column(name))).toList();
     assertThatThrownBy(() -> two.require(alice(), requests)).hasMessageContaining("flights/cost");
     assertThat(audited).hasSize(3);
-    assertThat(audited).filteredOn(entry -> !entry.allowed()).hasSize(1);
+    assertThat(audited).filteredOn(entry -> !entry.outcome().allowed()).hasSize(1);
     assertThat(control.policyVersion()).isEqualTo(1);
   }
 
@@ -235,7 +235,8 @@ class RangerAccessControlTest {
         .containsEntry("id", "substr(`id`, 1, 1)")
         .containsEntry("origin", "mask_show_last_n(`origin`, 4, 'x', 'x', 'x', -1, '1')");
     assertThat(audited)
-        .extracting(entry -> entry.policyId() + " " + entry.maskedColumns())
+        .extracting(
+            entry -> entry.outcome().policyId() + " " + entry.restrictions().maskedColumns())
         .as("each policy that hides something")
         .containsExactly("1 []", "2 [cost]", "3 [origin]", "4 [id]");
     TablePolicy others = control.tablePolicy(user("carol"), "sales", "flights", COLUMNS);

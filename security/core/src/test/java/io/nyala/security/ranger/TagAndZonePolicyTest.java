@@ -165,8 +165,8 @@ class TagAndZonePolicyTest {
             Map.entry("own", "if(`own` <> 'alice', `own`, '')"),
             Map.entry("script", "NULL"));
     assertThat(audited)
-        .filteredOn(entry -> !entry.maskedColumns().isEmpty())
-        .extracting(entry -> entry.resource() + entry.maskedColumns())
+        .filteredOn(entry -> !entry.restrictions().maskedColumns().isEmpty())
+        .extracting(entry -> entry.access().resource() + entry.restrictions().maskedColumns())
         .containsExactlyInAnyOrder(
             "sales/flights[cost]", "sales/flights[own]", "sales/flights[script]");
     assertThat(tags.masks(context("bob"), flights, tagged)).isEmpty();

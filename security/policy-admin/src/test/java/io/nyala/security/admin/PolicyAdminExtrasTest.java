@@ -354,22 +354,12 @@ class PolicyAdminExtrasTest {
   private static AuditRecord denial(String user) {
     return new AuditRecord(
         Instant.now().toEpochMilli(),
-        user,
-        user,
+        new AuditRecord.Requester(user, user, "", "127.0.0.1", "s", "q"),
+        new AuditRecord.Access("select", "intern/t", "@column", List.of("c")),
+        new AuditRecord.Outcome(false, -1, 1, 1, "policy denies"),
+        AuditRecord.Restrictions.NONE,
         "",
-        "127.0.0.1",
-        "s",
-        "q",
-        "select",
-        "intern/t",
-        List.of("c"),
-        false,
-        -1,
-        1,
-        1,
-        "policy denies",
-        "",
-        List.of());
+        1);
   }
 
   @Test

@@ -250,23 +250,17 @@ public final class CallerAuthorization {
       long count) {
     return new AuditRecord(
         clock.millis(),
-        user,
-        String.valueOf(request.getAttribute(SpnegoFilter.PRINCIPAL)),
-        user.equals(request.getRemoteUser()) ? "" : String.valueOf(request.getRemoteUser()),
-        request.getRemoteAddr(),
-        "",
-        "",
-        action,
-        resource,
-        AUDIT_RESOURCE_TYPE,
-        List.of(),
-        !allowReason.isEmpty(),
-        -1,
-        -1,
-        -1,
-        allowReason.isEmpty() ? REASON_NOT_ADMINISTRATOR : allowReason,
-        "",
-        List.of(),
+        new AuditRecord.Requester(
+            user,
+            String.valueOf(request.getAttribute(SpnegoFilter.PRINCIPAL)),
+            user.equals(request.getRemoteUser()) ? "" : String.valueOf(request.getRemoteUser()),
+            request.getRemoteAddr(),
+            "",
+            ""),
+        new AuditRecord.Access(action, resource, AUDIT_RESOURCE_TYPE, List.of()),
+        AuditRecord.Outcome.withoutPolicy(
+            !allowReason.isEmpty(), allowReason.isEmpty() ? REASON_NOT_ADMINISTRATOR : allowReason),
+        AuditRecord.Restrictions.NONE,
         "",
         count);
   }

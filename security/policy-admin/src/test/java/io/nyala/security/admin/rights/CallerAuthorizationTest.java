@@ -40,12 +40,15 @@ class CallerAuthorizationTest {
       assertThatThrownBy(() -> caller.requireReader(overlong))
           .isInstanceOf(PolicyAdminException.class);
     }
-    assertThat(records).hasSize(10).allMatch(entry -> entry.resource().length() <= 300);
+    assertThat(records).hasSize(10).allMatch(entry -> entry.access().resource().length() <= 300);
     assertThatThrownBy(() -> caller.requireReader(request("bob", "/policy")))
         .isInstanceOf(PolicyAdminException.class);
     caller.requireAdministrator(request("admin", "/policy"), "policy-update", "policy/1");
     assertThat(records.subList(10, 12))
-        .extracting(AuditRecord::user, AuditRecord::allowed, AuditRecord::reason)
+        .extracting(
+            entry -> entry.requester().user(),
+            entry -> entry.outcome().allowed(),
+            entry -> entry.outcome().reason())
         .containsExactly(
             tuple("bob", false, "not an administrator"), tuple("admin", true, "administrator"));
   }
@@ -54,7 +57,7 @@ class CallerAuthorizationTest {
   void whoHasAPartIsNoAdministrator() {
     caller.requireEditor(request("alice", "/"), "policy-create", "policy/1", user -> true);
     assertThat(records)
-        .extracting(AuditRecord::resourceType, AuditRecord::reason)
+        .extracting(entry -> entry.access().resourceType(), entry -> entry.outcome().reason())
         .containsExactly(tuple("@policyadmin", "delegated administrator"));
   }
 }
