@@ -10,6 +10,7 @@ import io.nyala.server.ddl.partition.PartitionStatements;
 import io.nyala.server.ddl.table.TableStatements;
 import io.nyala.server.ddl.task.CatalogTask;
 import io.nyala.server.ddl.task.ExpressionChecks;
+import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.view.MaterializedViewStatements;
 import io.nyala.server.ddl.view.ViewStatements;
 import io.nyala.server.function.UserFunctions;
@@ -95,10 +96,10 @@ public final class CatalogStatements {
    *
    * @param expressions checks the expressions of constraints and macros
    */
-  public void addTo(StatementTable table, ExpressionChecks expressions) {
+  public void addTo(StatementTable table, ExpressionChecks expressions, FileRewrites rewrites) {
     databases.addTo(table);
     tables.addTo(table, expressions);
-    alterations.addTo(table, expressions);
+    alterations.addTo(table, expressions, rewrites);
     partitions.addTo(table);
     functions.addTo(table, expressions);
     inspection.addTo(table);

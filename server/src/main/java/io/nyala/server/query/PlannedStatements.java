@@ -34,6 +34,7 @@ import io.nyala.server.statement.StatementContext;
 import io.nyala.server.statement.StatementScope;
 import io.nyala.server.statement.StatementTable;
 import io.nyala.server.statement.StatementTable.Section;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.AccessAction;
@@ -288,6 +289,11 @@ final class PlannedStatements {
         : icebergInserts.insert(requests, () -> {});
   }
 
+  /** Compiles the rewrite of an Iceberg table's data files. */
+  CompiledStatement rewriteFiles(StatementScope scope, TableSnapshot table) {
+    return icebergInserts.rewriteFiles(table, plannerContexts.context(scope.context()), scope);
+  }
+
   private static RowChangeKind kindOf(RowChange change) {
     if (change instanceof RowChange.Merge) {
       return RowChangeKind.MERGE;
@@ -334,6 +340,26 @@ final class PlannedStatements {
     PlannerContext planning = plannerContexts.context(context);
     Analysis analysis = planner.analyze(create, planning);
     Analysis.CreateTable write = (Analysis.CreateTable) analysis.write().orElseThrow();
+    if (create.table().iceberg().isPresent()) {
+      WriteSource source =
+          new WriteSource(
+              analysis, planning, scope.snapshot(), context.session(), scope.listener());
+      return catalogStatements
+          .tables()
+          .newIcebergTable(context, create.table(), write.columns(), write.partitionColumns())
+          .map(
+              table ->
+                  LineageTags.withInheritedTags(
+                      table, analysis, scope.snapshot(), accessControl.tags()))
+          .map(
+              table ->
+                  icebergInserts.createTable(
+                      source,
+                      table,
+                      create.table().iceberg().get().partitioning(),
+                      create.table().ifNotExists()))
+          .orElseGet(catalogStatements::noOpStatement);
+    }
     Optional<NewTable> created =
         catalogStatements
             .tables()

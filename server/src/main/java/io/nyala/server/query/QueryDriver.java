@@ -104,8 +104,8 @@ public final class QueryDriver implements StatementExecutor {
     this.random = random;
     this.statements = new StatementTable(storage.hdfs().isImpersonating());
     addQueries();
-    catalogStatements.addTo(statements, new PlannerChecks(planner, plannerContexts));
-    new PlannedStatements(
+    PlannedStatements plannedStatements =
+        new PlannedStatements(
             planner,
             plannerContexts,
             storage,
@@ -113,8 +113,10 @@ public final class QueryDriver implements StatementExecutor {
             catalogStatements,
             runner,
             plans,
-            clock)
-        .addTo(statements);
+            clock);
+    catalogStatements.addTo(
+        statements, new PlannerChecks(planner, plannerContexts), plannedStatements::rewriteFiles);
+    plannedStatements.addTo(statements);
   }
 
   /** Declares the statements that this class compiles itself: queries, PREPARE and EXECUTE. */

@@ -113,12 +113,19 @@ public final class StatementEntry<S extends Statement> extends EntryFacts<S, Sta
 
     /** Sets the handler and adds the entry to the table. */
     public void handle(TableHandler<S> statementHandler) {
-      entry.handle(
-          (context, statement) -> {
+      handleInScope(
+          (scope, table, statement) -> statementHandler.compile(scope.context(), table, statement));
+    }
+
+    /** Works as {@link #handle}, for a handler that needs the statement's whole scope. */
+    public void handleInScope(ScopedTableHandler<S> statementHandler) {
+      entry.handleInScope(
+          (scope, statement) -> {
+            StatementContext context = scope.context();
             TableSnapshot table =
                 context.authorizedTable(action, context.resolve(name.apply(statement)));
             rightsChecks.forEach(check -> check.accept(context, table));
-            return statementHandler.compile(context, table, statement);
+            return statementHandler.compile(scope, table, statement);
           });
     }
   }

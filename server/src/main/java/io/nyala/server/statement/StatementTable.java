@@ -123,9 +123,8 @@ public final class StatementTable {
   }
 
   /** Compiles the change of an ALTER TABLE, after the rights to the table were checked. */
-  public CompiledStatement alter(
-      StatementContext context, TableSnapshot table, AlterTable statement) {
-    return ((TableChangeEntry<?>) entry(statement.change())).compile(context, table, statement);
+  public CompiledStatement alter(StatementScope scope, TableSnapshot table, AlterTable statement) {
+    return ((TableChangeEntry<?>) entry(statement.change())).compile(scope, table, statement);
   }
 
   /** Compiles the change of an ALTER DATABASE, after the rights to the database were checked. */

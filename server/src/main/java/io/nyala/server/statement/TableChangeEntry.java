@@ -24,7 +24,7 @@ public final class TableChangeEntry<C extends TableChange>
   private boolean alterSuffices;
   private @Nullable String transactionalRefusalReason;
   private @Nullable TableChangeHandler<C> handler;
-  private @Nullable IcebergHandler<C> icebergHandler;
+  private @Nullable ScopedTableHandler<C> icebergHandler;
 
   /** Compiles a change of an Iceberg table. Such a change never has a PARTITION clause. */
   @FunctionalInterface
@@ -74,6 +74,12 @@ public final class TableChangeEntry<C extends TableChange>
 
   /** Sets the handler for Iceberg tables. Without one, the change is refused for them. */
   public TableChangeEntry<C> onIceberg(IcebergHandler<C> compiling) {
+    return onIcebergInScope(
+        (scope, table, change) -> compiling.compile(scope.context(), table, change));
+  }
+
+  /** Works as {@link #onIceberg}, for a handler that runs a query. */
+  public TableChangeEntry<C> onIcebergInScope(ScopedTableHandler<C> compiling) {
     icebergHandler = compiling;
     return this;
   }
@@ -101,7 +107,8 @@ public final class TableChangeEntry<C extends TableChange>
     register();
   }
 
-  CompiledStatement compile(StatementContext context, TableSnapshot table, AlterTable statement) {
+  CompiledStatement compile(StatementScope scope, TableSnapshot table, AlterTable statement) {
+    StatementContext context = scope.context();
     if (table.isMaterializedView() && !materializedViewsAllowed) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
@@ -123,7 +130,7 @@ public final class TableChangeEntry<C extends TableChange>
     }
     if (table.isIceberg()) {
       if (icebergHandler != null && statement.partition().isEmpty()) {
-        return icebergHandler.compile(context, table, type().cast(statement.change()));
+        return icebergHandler.compile(scope, table, type().cast(statement.change()));
       }
       table.requireNotIceberg("This form of ALTER TABLE");
     }

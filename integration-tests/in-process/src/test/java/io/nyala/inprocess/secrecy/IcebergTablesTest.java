@@ -404,12 +404,7 @@ final class IcebergTablesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "insert into evolved (id) values (1)",
-        "insert overwrite table evolved select * from evolved",
         "load data inpath 'hdfs://nyala/warehouse/iceberg/formats/data' into table evolved",
-        "update evolved set id = 1",
-        "delete from evolved",
-        "merge into evolved t using formats s on t.id = s.id when matched then delete",
         "analyze table evolved compute statistics",
         "analyze table evolved compute statistics for columns",
         "msck repair table evolved",
@@ -420,8 +415,6 @@ final class IcebergTablesTest {
         "alter table evolved set tblproperties ('metadata_location'='hdfs://nyala/x')",
         "alter table evolved unset tblproperties ('table_type')",
         "alter table evolved update statistics set ('numRows'='1')",
-        "alter table evolved compact 'major'",
-        "alter table evolved concatenate"
       })
   void changesAreRefused(String statement) {
     assertThat(admin.ask(statement).error())

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs random writes on a transactional table, and compares its rows with a model after each. The
- * options {@code nyala.changes.steps} and {@code nyala.changes.seed} choose other runs.
+ * Runs random writes on a transactional or Iceberg table, and compares its rows with a model after
+ * each. The options {@code nyala.changes.steps} and {@code nyala.changes.seed} choose other runs.
  */
 final class RandomChangesTest {
   private static final int STEPS = Integer.getInteger("nyala.changes.steps", 25);
@@ -38,13 +38,18 @@ final class RandomChangesTest {
         "(id int, v int, p int)",
         "(id int, v int) partitioned by (p int)",
         "(id int, v int, p int) clustered by (id) into 4 buckets",
-        "(id int, v int) partitioned by (p int) clustered by (id) into 2 buckets"
+        "(id int, v int) partitioned by (p int) clustered by (id) into 2 buckets",
+        "(id int, v int) partitioned by (p int) stored by iceberg tblproperties ('format-version'='3')",
+        "(id int, v int, p int) stored by iceberg tblproperties ('write.update.mode'='copy-on-write')"
       })
   void rowsAreThoseOfTheModel(String definition, @TempDir Path directory) throws Exception {
     try (LocalServer server = LocalServer.withLocks(directory)) {
       LocalServer.Client admin = server.client(TestAccessControl.ADMIN, new TestAccessControl());
-      assertThat(admin.ask("create transactional table t " + definition + " stored as orc").error())
-          .isEmpty();
+      String create =
+          definition.contains("iceberg")
+              ? "create table t " + definition
+              : "create transactional table t " + definition + " stored as orc";
+      assertThat(admin.ask(create).error()).isEmpty();
       for (int step = 0; step < STEPS; step++) {
         Write write = next(definition.contains("partitioned"));
         String told = "seed " + SEED + ", step " + step + ": " + write.sql();

@@ -48,6 +48,7 @@ import io.nyala.server.ddl.partition.PartitionSpecs;
 import io.nyala.server.ddl.table.ConstraintStatements;
 import io.nyala.server.ddl.task.DdlErrors;
 import io.nyala.server.ddl.task.ExpressionChecks;
+import io.nyala.server.ddl.task.FileRewrites;
 import io.nyala.server.ddl.task.IcebergChanges;
 import io.nyala.server.ddl.task.TableChanges;
 import io.nyala.server.statement.CompiledStatement;
@@ -111,20 +112,21 @@ public final class AlterStatements {
     this.truncateStatement = new TruncateStatement(storage, partitionSpecs);
   }
 
-  public void addTo(StatementTable table, ExpressionChecks expressions) {
+  public void addTo(StatementTable table, ExpressionChecks expressions, FileRewrites rewrites) {
     Section tables = table.section(TABLES);
     tables
         .alterTable()
         .onTable(ALTER, AlterTable::table)
         .requiresUnrestricted()
-        .handle(
-            (context, altered, statement) -> {
+        .handleInScope(
+            (scope, altered, statement) -> {
               requireKind(altered, statement.view());
-              return table.alter(context, altered, statement);
+              return table.alter(scope, altered, statement);
             });
     addTableChanges(tables);
     addColumnChanges(tables, expressions);
     addFormatChanges(tables);
+    addCompactions(tables, rewrites);
     addLayoutChanges(tables);
     icebergStatements.addTo(tables);
     addPartitionChanges(table.section(PARTITIONS));
@@ -300,18 +302,28 @@ public final class AlterStatements {
         .supportsImpersonation()
         .handlerRequires(READ, UrlObject.class)
         .handle(storageChanges::setFileFormat);
+  }
+
+  private void addCompactions(Section tables, FileRewrites rewrites) {
     tables
         .change(Compact.class, "ALTER TABLE … COMPACT", "alter table acid compact 'major'")
+        .form("OPTIMIZE TABLE … REWRITE DATA", "optimize table acid rewrite data")
         .supportsImpersonation()
         .needsOnlyAlter()
+        .onIcebergInScope(
+            (scope, table, compact) -> {
+              CompactionRequests.requireKnownType(compact);
+              return rewrites.compile(scope, table);
+            })
         .handle(compactions::compact);
     tables
         .change(
             Concatenate.class,
-            "ALTER TABLE … CONCATENATE (of a transactional table)",
+            "ALTER TABLE … CONCATENATE (of a transactional or Iceberg table)",
             "alter table acid concatenate")
         .supportsImpersonation()
         .needsOnlyAlter()
+        .onIcebergInScope((scope, table, concatenate) -> rewrites.compile(scope, table))
         .handle(compactions::concatenate);
   }
 

@@ -97,6 +97,11 @@ final class CompactionRequests {
     return compact(context, table, keys, new Compact("major", true, Optional.empty()));
   }
 
+  /** Checks that the statement asks for a major or a minor compaction. */
+  static void requireKnownType(Compact change) {
+    boolean unused = isMajor(change.type());
+  }
+
   private static boolean isMajor(String type) {
     return switch (type.toLowerCase(Locale.ROOT)) {
       case "major" -> true;

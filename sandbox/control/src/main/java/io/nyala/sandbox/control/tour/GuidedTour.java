@@ -9,8 +9,9 @@ import java.io.PrintStream;
 import java.sql.SQLException;
 
 /**
- * The guided tour of a sandbox with sample data. It shows which data each user can see, which data
- * a query can skip, and that queries survive the failure of a NameNode. Uses only JDBC.
+ * Shows a sandbox with sample data from the view of each of its users: which data they see, which
+ * data a query can skip, how rows are changed, and that queries survive the failure of a NameNode.
+ * Uses only JDBC.
  */
 public final class GuidedTour {
   private static final String PRUNED_QUERY =
@@ -35,7 +36,9 @@ public final class GuidedTour {
     runAs(SandboxPrincipals.AUDITOR, this::showAuditor);
     printer.heading("4. Queries skip data, and read close to it");
     runAs(SandboxPrincipals.ETL, this::showPruning);
-    printer.heading("5. The active NameNode stops while queries and INSERTs run");
+    printer.heading("5. Rows can be changed, and old versions stay readable");
+    runAs(SandboxPrincipals.ADMINISTRATOR, this::showChanges);
+    printer.heading("6. The active NameNode stops while queries and INSERTs run");
     if (!new FailoverStep(sandbox, printer)
         .run(KerberosUser.login(sandbox, FailoverStep.ACCOUNT))) {
       unexpectedResults++;
@@ -149,5 +152,26 @@ public final class GuidedTour {
                 && report.rackLocal() > 0
                 && report.offSwitch() > 0
                 && report.splits() == report.scan("tpch_text.orders_rack1").splits());
+  }
+
+  private void showChanges(TourUser user) {
+    user.runAllowed("Remove the table of an earlier tour:", "DROP TABLE IF EXISTS tour_airports");
+    user.runAllowed(
+        "An Iceberg table with the airports of Delaware:",
+        "CREATE TABLE tour_airports STORED BY ICEBERG\nAS SELECT iata, city FROM travel.airports WHERE state = 'DE'");
+    user.runAllowed(
+        "Give the current version a name:", "ALTER TABLE tour_airports CREATE TAG original");
+    user.runAllowed(
+        "Change a row:", "UPDATE tour_airports SET city = UPPER(city) WHERE iata = 'ILG'");
+    user.runAllowed(
+        "Compact the table. This merges its data files and applies its delete file:",
+        "OPTIMIZE TABLE tour_airports REWRITE DATA");
+    user.runAllowed(
+        "Time travel shows the old version beside the current one:",
+        """
+        SELECT iata, a.city AS original, b.city AS changed
+        FROM tour_airports FOR SYSTEM_VERSION AS OF 'original' a JOIN tour_airports b USING (iata)
+        ORDER BY iata""");
+    user.runAllowed("Remove the table again:", "DROP TABLE tour_airports");
   }
 }
