@@ -108,7 +108,8 @@ final class IcebergInserts {
    * Compiles the INSERTs of one statement. All rows are written before the first commit. Iceberg
    * cannot commit several tables at once, so the commits then follow each other, as in Hive.
    */
-  CompiledStatement insert(List<WriteSource> sources, Runnable afterCommit) {
+  CompiledStatement insert(List<WriteSource> sources) {
+    requireSeparateOverwrites(sources);
     return TableWrites.statement(
         runner.rights(sources),
         MAX_ATTEMPTS,
@@ -123,6 +124,8 @@ final class IcebergInserts {
               writes.add(write);
               if (insert.overwrite()) {
                 write.requireOverwritable();
+              } else {
+                requireMutable(source, insert.table());
               }
               rows +=
                   write.addFiles(
@@ -133,12 +136,42 @@ final class IcebergInserts {
             }
             runner.rights(sources).run();
             commitInserts(sources, writes, commit);
-            afterCommit.run();
+
             return rows;
           } finally {
             writes.forEach(IcebergTableWrite::close);
           }
         });
+  }
+
+  /** Refuses an INSERT OVERWRITE that could replace the rows of another INSERT of its statement. */
+  private static void requireSeparateOverwrites(List<WriteSource> sources) {
+    List<Analysis.InsertInto> inserts =
+        sources.stream()
+            .map(source -> (Analysis.InsertInto) source.analysis().write().orElseThrow())
+            .toList();
+    for (int i = 0; i < inserts.size(); i++) {
+      Analysis.InsertInto later = inserts.get(i);
+      for (Analysis.InsertInto earlier : inserts.subList(0, i)) {
+        if (earlier.table().name().equals(later.table().name())
+            && (earlier.overwrite() || later.overwrite())
+            && (earlier.staticPartition().isEmpty() || later.staticPartition().isEmpty())) {
+          throw new NyalaException(
+              ErrorCode.NOT_SUPPORTED,
+              "One statement cannot overwrite the Iceberg table "
+                  + later.table().name()
+                  + " and write it again, unless each INSERT names a whole partition. Use two statements");
+        }
+      }
+    }
+  }
+
+  /** Checks that a table with the property {@code immutable} has no rows yet. */
+  private static void requireMutable(WriteSource source, TableSnapshot table) {
+    if ("true".equalsIgnoreCase(table.parameters().get("immutable"))
+        && source.snapshot().icebergState(table).statistics().rows().orElse(1) > 0) {
+      throw TableWrites.immutableTableError(table);
+    }
   }
 
   private void commitInserts(
@@ -147,7 +180,7 @@ final class IcebergInserts {
       Analysis.InsertInto insert =
           (Analysis.InsertInto) sources.get(i).analysis().write().orElseThrow();
       try {
-        runner.inheritTags(sources.get(i), insert.table(), insert.table().columns());
+
         if (insert.overwrite()) {
           writes.get(i).commitOverwrite(insert.staticPartition());
         } else {
@@ -164,7 +197,7 @@ final class IcebergInserts {
                 + i
                 + " INSERTs of the statement are committed, but the INSERT into "
                 + insert.table().name()
-                + " failed. Repeat only that INSERT and those after it. The cause: "
+                + " was not confirmed, and those after it were not committed. Do not repeat the whole statement. The cause: "
                 + e.getMessage(),
             e);
       }
@@ -193,7 +226,14 @@ final class IcebergInserts {
         (cancellation, commit) -> {
           try (IcebergTableWrite write = begin(source, table, cancellation);
               MemoryContext memory = deletesMemory.child(source.context().constants().queryId())) {
-            PlannedRows query = plan(write, source, IcebergWrite.Rows.CHANGED, cancellation);
+            PlannedRows query =
+                plan(
+                    write,
+                    source,
+                    kind == RowChangeKind.DELETE
+                        ? IcebergWrite.Rows.DELETED
+                        : IcebergWrite.Rows.CHANGED,
+                    cancellation);
             RowChanges changes =
                 write.changeRows(
                     run(write, query, cancellation),
@@ -207,12 +247,7 @@ final class IcebergInserts {
                   changes::filesToCopy,
                   cancellation);
             }
-            changes.commit(
-                memory,
-                () -> {
-                  rights.run();
-                  runner.inheritTags(source, table, table.columns());
-                });
+            changes.commit(memory, rights);
             commit.pass();
             source.listener().log(table.name() + ": " + rows + " rows changed");
             return rows;
@@ -311,8 +346,12 @@ final class IcebergInserts {
   private IcebergTableWrite begin(
       WriteSource source, TableSnapshot table, CancellationToken cancellation) {
     IcebergCaller caller = caller(source, table.name(), cancellation);
+    Map<String, Set<String>> tags =
+        source.analysis().write().isPresent()
+            ? InsertRunner.missingTags(source, table, table.columns())
+            : Map.of();
     return cancellation.runInterruptibly(
-        () -> writer.begin(caller, table.name(), source.snapshot().icebergState(table)));
+        () -> writer.begin(caller, table.name(), source.snapshot().icebergState(table), tags));
   }
 
   private static IcebergCaller caller(

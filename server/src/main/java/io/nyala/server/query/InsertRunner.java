@@ -213,24 +213,24 @@ final class InsertRunner {
     TableSnapshot table = write.target().table();
     List<Column> columns = new ArrayList<>(table.columns());
     columns.addAll(write.target().dynamicPartitionColumns());
-    inheritTags(request, table, columns);
+    editor.addTags(
+        table.name(), request.session().identity().user(), missingTags(request, table, columns));
   }
 
   /**
-   * Adds the tags that the columns of a table inherit from the rows of a write.
+   * Returns the tags that the columns of a table must inherit from the rows of a write.
    *
    * @param columns the columns of the rows, in order
    */
-  void inheritTags(WriteSource request, TableSnapshot table, List<Column> columns) {
-    Map<String, Set<String>> tags =
-        LineageTags.missing(
-            table.name(),
-            columns,
-            new TableTags(table.parameters()),
-            request.analysis(),
-            request.context().catalog(),
-            request.context().accessControl().tags());
-    editor.addTags(table.name(), request.session().identity().user(), tags);
+  static Map<String, Set<String>> missingTags(
+      WriteSource request, TableSnapshot table, List<Column> columns) {
+    return LineageTags.missing(
+        table.name(),
+        columns,
+        new TableTags(table.parameters()),
+        request.analysis(),
+        request.context().catalog(),
+        request.context().accessControl().tags());
   }
 
   /**

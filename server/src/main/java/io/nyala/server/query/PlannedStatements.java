@@ -286,7 +286,7 @@ final class PlannedStatements {
     return inserts.get(0) instanceof RowChange change
         ? icebergInserts.changeRows(
             requests.get(0), kindOf(change), plannerContexts.contexts(context, 2).get(1))
-        : icebergInserts.insert(requests, () -> {});
+        : icebergInserts.insert(requests);
   }
 
   /** Compiles the rewrite of an Iceberg table's data files. */

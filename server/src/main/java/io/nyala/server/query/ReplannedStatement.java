@@ -84,6 +84,7 @@ final class ReplannedStatement implements CompiledStatement {
             || !rows.retract()) {
           throw e;
         }
+        cancellation.allowCancellation(); // the failed attempt has changed nothing
         pause(attempt, cancellation);
         statement =
             replan

@@ -101,10 +101,14 @@ final class TableWrites {
             .filter(partition -> partition.values().subList(0, fixed.size()).equals(fixed))
             .toList();
     if (request.snapshot().files(table, targets).stream().anyMatch(files -> !files.isEmpty())) {
-      throw HiveErrors.semantic(
-          ErrorCode.INSERT_INTO_IMMUTABLE,
-          "Inserting into a non-empty immutable table is not allowed " + table.name().table());
+      throw immutableTableError(table);
     }
+  }
+
+  static NyalaException immutableTableError(TableSnapshot table) {
+    return HiveErrors.semantic(
+        ErrorCode.INSERT_INTO_IMMUTABLE,
+        "Inserting into a non-empty immutable table is not allowed " + table.name().table());
   }
 
   private static boolean partitionExists(InsertInto insert, WriteSource request) {

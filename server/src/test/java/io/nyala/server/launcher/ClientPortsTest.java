@@ -274,12 +274,12 @@ final class ClientPortsTest {
     try (OwnDriver driver = new OwnDriver()) {
       endpoint.logins.clear();
       assertThat(driver.ask(own(port, login + "bobs-own"), "user")).containsExactly("bob");
-      assertThat(endpoint.logins).singleElement().matches(entry -> entry.allowed());
+      assertThat(endpoint.logins).singleElement().matches(entry -> entry.outcome().allowed());
       assertThatThrownBy(() -> driver.connect(own(port, login + "x")))
           .isInstanceOfSatisfying(
               SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("28000"))
           .hasMessageContaining("refused");
-      assertThat(endpoint.logins).filteredOn(entry -> !entry.allowed()).hasSize(1);
+      assertThat(endpoint.logins).filteredOn(entry -> !entry.outcome().allowed()).hasSize(1);
     }
   }
 

@@ -42,9 +42,11 @@ public record IcebergWrite(
   public enum Rows {
     /** From INSERT or CREATE TABLE AS. */
     NEW,
-    /** From UPDATE, DELETE or MERGE. */
+    /** From UPDATE or MERGE. */
     CHANGED,
-    /** Copied unchanged from existing data files, which the write replaces. */
+    /** From DELETE. No data file is written, so the rows need not be routed by partition. */
+    DELETED,
+    /** From data files that are replaced. */
     COPIED,
     /**
      * Like {@link #COPIED}, but the replaced files are so small that a single task should write all
@@ -65,6 +67,6 @@ public record IcebergWrite(
   }
 
   public boolean changesRows() {
-    return rows == Rows.CHANGED;
+    return rows == Rows.CHANGED || rows == Rows.DELETED;
   }
 }

@@ -128,7 +128,12 @@ public final class FileCleanup {
   public void deleteOrphans(Instant olderThan) {
     edit.run(
         table -> {
-          Map<String, String> orphans = listOldFiles(ownedFiles(table), olderThan);
+          OwnedFiles owned = ownedFiles(table);
+          if (owned.isInsideOtherTable) {
+            throw edit.refused(
+                "Its location is inside the directory of another table, whose files would look like orphans");
+          }
+          Map<String, String> orphans = listOldFiles(owned, olderThan);
           table.refresh(); // to include the commits that were made during the listing
           forEachUsedFile(
               table,
@@ -254,8 +259,9 @@ public final class FileCleanup {
     if (nested.contains(directory)) {
       throw edit.refused("Another table has the same location, and may need the files there");
     }
+    boolean isInsideOtherTable = nested.stream().anyMatch(directory::startsWith);
     nested.removeIf(other -> !other.startsWith(directory));
-    return new OwnedFiles(location, nested);
+    return new OwnedFiles(location, nested, isInsideOtherTable);
   }
 
   /** Returns a location without scheme and authority, as one file system may have several names. */
@@ -268,7 +274,10 @@ public final class FileCleanup {
     private final String location;
     private final List<String> nestedTablePaths;
 
-    OwnedFiles(String location, List<String> nestedTablePaths) {
+    private final boolean isInsideOtherTable;
+
+    OwnedFiles(String location, List<String> nestedTablePaths, boolean isInsideOtherTable) {
+      this.isInsideOtherTable = isInsideOtherTable;
       this.location = location;
       this.nestedTablePaths = nestedTablePaths;
     }

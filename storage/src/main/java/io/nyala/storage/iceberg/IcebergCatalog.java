@@ -3,6 +3,7 @@ package io.nyala.storage.iceberg;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.catalog.TableTags;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.HiveErrors;
 import io.nyala.spi.error.NyalaException;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.iceberg.BaseTable;
@@ -93,7 +95,22 @@ public final class IcebergCatalog {
    *     {@link IcebergTables#open}
    */
   public Table load(IcebergCaller caller, TableName name) {
-    return asTable(name, open(caller, name, parameters -> {}));
+    return load(caller, name, Map.of());
+  }
+
+  /**
+   * Returns a table whose commits also add tags to its columns, in the same call to the metastore.
+   * A separate call could undo the commit of another writer.
+   *
+   * @param addedTags the tags by the name of their column
+   */
+  public Table load(IcebergCaller caller, TableName name, Map<String, Set<String>> addedTags) {
+    return asTable(
+        name,
+        open(
+            caller,
+            name,
+            parameters -> parameters.putAll(new TableTags(parameters).with(addedTags))));
   }
 
   static BaseTable asTable(TableName name, MetastoreOperations operations) {

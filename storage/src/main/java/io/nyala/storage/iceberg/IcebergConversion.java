@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import org.apache.hadoop.hive.metastore.api.StorageDescriptor;
 import org.apache.hadoop.hive.metastore.api.Table;
 import org.apache.iceberg.AppendFiles;
+import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.PartitionData;
@@ -152,6 +153,9 @@ public final class IcebergConversion {
           files.add(describe(table, empty, partition, file, schemas));
         }
       }
+    }
+    if (files.stream().map(ContentFile::location).distinct().count() < files.size()) {
+      throw notConvertible(name, "two of its partitions have the same files");
     }
     MetastoreOperations operations =
         new MetastoreOperations(

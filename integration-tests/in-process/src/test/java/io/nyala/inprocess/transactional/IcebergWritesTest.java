@@ -412,4 +412,42 @@ final class IcebergWritesTest {
     run("update " + table + " set p = 7 where id = 5");
     assertThat(rows("select id from " + table + " where p = 7")).isEqualTo("[[5]]");
   }
+
+  @Test
+  void anImmutableTableAcceptsRowsOnlyWhileItIsEmpty() {
+    String table = create("id int", "", "'immutable'='true'");
+    run("insert into " + table + " values (1)");
+    assertThat(admin.ask("insert into " + table + " values (2)").error())
+        .startsWith("INSERT_INTO_IMMUTABLE");
+  }
+
+  @Test
+  void oneStatementWritesSeveralTablesAndPartitions() {
+    String first = create("id int, p int", "p", "'format-version'='2'");
+    String second = create("id int", "", "'format-version'='2'");
+    String from =
+        "from (select 1 id) s insert overwrite table " + first + " partition (p = 1) select id";
+    run(
+        from
+            + " insert overwrite table "
+            + first
+            + " partition (p = 2) select id insert into "
+            + second
+            + " select id");
+    assertThat(rows("select * from " + first + " order by p")).isEqualTo("[[1, 1], [1, 2]]");
+    assertThat(rows("select * from " + second)).isEqualTo("[[1]]");
+    assertThat(admin.ask(from + " insert into " + first + " select id, 1").error())
+        .contains("Use two statements");
+  }
+
+  @Test
+  void aTableIsNotCreatedInsideAnother() {
+    String location =
+        "file:" + server.location(create("id int", "", "'format-version'='2'")) + "/data";
+    assertThat(
+            admin
+                .ask("create table within (id int) stored by iceberg location '" + location + "'")
+                .error())
+        .contains("is inside of one");
+  }
 }

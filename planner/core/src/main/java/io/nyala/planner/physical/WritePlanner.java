@@ -190,7 +190,11 @@ final class WritePlanner {
 
   private PhysicalRel route(
       PhysicalRel input, boolean hasExplicitDistribution, WriteSpec write, List<String> names) {
-    if (write.statistics().withoutFiles()) {
+    if (write.statistics().withoutFiles()
+        || write
+            .iceberg()
+            .filter(iceberg -> iceberg.rows() == IcebergWrite.Rows.DELETED)
+            .isPresent()) {
       return input;
     }
     if (write

@@ -96,13 +96,13 @@ final class IcebergCreation {
   String chooseLocation(StatementContext context, TableName table, Optional<String> declared) {
     String location = declared.orElseGet(() -> storage.editor().defaultLocation(table));
     boolean hasTable = containsTable(context, location);
-    if (declared.isPresent() && hasTable) {
+    if (declared.isPresent() && !context.overlappingTables().apply(location).isEmpty()) {
       throw DdlErrors.failed(
           "Cannot create the Iceberg table "
               + table
               + " in "
               + location
-              + ", which contains another table. Choose another LOCATION");
+              + ", which contains another table or is inside of one. Choose another LOCATION");
     }
     return declared.isEmpty()
             && (hasTable || context.pathFinder().find(location, path -> true).isPresent())

@@ -282,7 +282,7 @@ public final class IcebergTableWrite implements AutoCloseable {
         uncommittedPaths.clear(); // the table may refer to the new files
         throw IcebergCatalog.translate(name, e);
       } catch (RuntimeException e) {
-        caller.cancellation().allowCancellation(); // the table is unchanged
+
         if (!(e instanceof CommitFailedException)
             || round == MAX_COMMIT_ROUNDS
             || creation != null) {

@@ -11,6 +11,8 @@ import io.nyala.storage.iceberg.IcebergSnapshot;
 import io.nyala.storage.iceberg.IcebergTables;
 import io.nyala.storage.metastore.model.NewTable;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.iceberg.Transaction;
 
 /** Begins writes to Iceberg tables. Thread-safe; blocks on the metastore and on HDFS. */
@@ -36,11 +38,17 @@ public final class IcebergWriter {
    * Begins a write to an existing table. Takes no lock: the commit checks for conflicts.
    *
    * @param state the current state of the table as the statement has read it
+   * @param addedTags the tags that the commit adds, by the name of their column
    * @throws NyalaException STALE_SNAPSHOT if the table has another schema or partition spec by now
    */
-  public IcebergTableWrite begin(IcebergCaller caller, TableName name, IcebergSnapshot state) {
+  public IcebergTableWrite begin(
+      IcebergCaller caller,
+      TableName name,
+      IcebergSnapshot state,
+      Map<String, Set<String>> addedTags) {
     IcebergTableWrite write =
-        new IcebergTableWrite(services, caller, name, catalog.load(caller, name), state, null);
+        new IcebergTableWrite(
+            services, caller, name, catalog.load(caller, name, addedTags), state, null);
     write.requireSameDefinition();
     return write;
   }

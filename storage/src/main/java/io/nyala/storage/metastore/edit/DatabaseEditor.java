@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore.edit;
 
 import io.nyala.spi.catalog.TableKind;
+import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.storage.hdfs.HdfsAccess;
 import io.nyala.storage.metastore.MetastoreCatalog;
@@ -114,14 +115,16 @@ public final class DatabaseEditor {
 
   /**
    * Drops a database and its directory. With impersonation, the directory is removed only if it is
-   * empty.
+   * empty. The same holds if an Iceberg table of another database has its files there.
    *
    * @throws NyalaException DDL_FAILED if the database has tables and {@code cascade} is false;
    *     ACCESS_DENIED if HDFS does not let the user delete the files of a table
    */
   public void drop(String name, boolean cascade) {
     Optional<DatabaseInfo> database = catalog.database(name);
-    boolean handlesFilesItself = !files.isManagedByMetastore();
+    boolean handlesFilesItself =
+        !files.isManagedByMetastore()
+            || database.filter(this::containsForeignIcebergTable).isPresent();
     if (handlesFilesItself && cascade) {
       dropTables(name);
     } else if (cascade) {
@@ -208,5 +211,17 @@ public final class DatabaseEditor {
     } finally {
       catalog.owners().forget(info.name());
     }
+  }
+
+  /**
+   * Returns whether the directory of a database contains an Iceberg table of another database. That
+   * happens after RENAME, which does not move the files of such a table.
+   */
+  private boolean containsForeignIcebergTable(DatabaseInfo database) {
+    catalog.invalidateAll();
+    return !database.location().isEmpty()
+        && catalog.tablesByLocation().tablesOverlapping(database.location()).stream()
+            .filter(table -> !table.database().equals(database.name()))
+            .anyMatch(table -> catalog.table(table).filter(TableSnapshot::isIceberg).isPresent());
   }
 }
