@@ -128,7 +128,7 @@ public record TableSnapshot(
           statement
               + " is not supported for the Iceberg table "
               + name
-              + ", which Nyala only reads. Use an engine that writes Iceberg tables");
+              + ". Use another engine for it");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.nyala.storage.iceberg;
 
+import static java.util.Map.entry;
+
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.StorageFormat;
 import io.nyala.spi.catalog.TableName;
@@ -10,11 +12,13 @@ import java.io.IOException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.MetadataTableType;
@@ -41,22 +45,36 @@ public final class MetadataTable {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS 'UTC'").withZone(ZoneOffset.UTC);
 
+  private static final String MANIFESTS =
+      "content path length partition_spec_id added_snapshot_id added_data_files_count"
+          + " existing_data_files_count deleted_data_files_count added_delete_files_count"
+          + " existing_delete_files_count deleted_delete_files_count";
+
   private static final String FILES =
       "content file_path file_format spec_id record_count file_size_in_bytes";
 
   /** The columns of each table. */
   private static final Map<String, String> COLUMNS =
       new TreeMap<>(
-          Map.of(
-              "snapshots", "committed_at snapshot_id parent_id operation manifest_list summary",
-              "history", "made_current_at snapshot_id parent_id is_current_ancestor",
-              "refs",
-                  "name type snapshot_id max_reference_age_in_ms min_snapshots_to_keep max_snapshot_age_in_ms",
-              "metadata_log_entries",
-                  "timestamp file latest_snapshot_id latest_schema_id latest_sequence_number",
-              "files", FILES,
-              "data_files", FILES,
-              "delete_files", FILES));
+          Map.ofEntries(
+              entry(
+                  "snapshots",
+                  "committed_at snapshot_id parent_id operation manifest_list summary"),
+              entry("history", "made_current_at snapshot_id parent_id is_current_ancestor"),
+              entry(
+                  "refs",
+                  "name type snapshot_id max_reference_age_in_ms min_snapshots_to_keep max_snapshot_age_in_ms"),
+              entry(
+                  "metadata_log_entries",
+                  "timestamp file latest_snapshot_id latest_schema_id latest_sequence_number"),
+              entry("manifests", MANIFESTS),
+              entry("all_manifests", MANIFESTS + " reference_snapshot_id"),
+              entry("files", FILES),
+              entry("data_files", FILES),
+              entry("delete_files", FILES),
+              entry("all_files", FILES),
+              entry("all_data_files", FILES),
+              entry("all_delete_files", FILES)));
 
   private final TableName table;
   private final TableScan scan;
@@ -74,7 +92,7 @@ public final class MetadataTable {
               + " has no metadata table '"
               + name
               + "'; use one of "
-              + String.join(", ", COLUMNS.keySet()));
+              + listNames());
     }
     StaticTableOperations operations =
         new StaticTableOperations(current.metadata(), new MetadataFiles(hdfs, places));
@@ -85,6 +103,13 @@ public final class MetadataTable {
             .newScan();
     this.schema = all.schema().select(columns.split(" ", -1));
     this.scan = all.project(schema);
+  }
+
+  /** Returns the names of all metadata tables, with the rarely needed {@code all_*} last. */
+  private static String listNames() {
+    return COLUMNS.keySet().stream()
+        .sorted(Comparator.comparing(name -> name.startsWith("all_")))
+        .collect(Collectors.joining(", "));
   }
 
   public List<Column> columns() {

@@ -1,8 +1,12 @@
 /**
- * The metadata of Iceberg tables: schemas, snapshots, and the files that a scan must read. This is
- * the only package that uses Iceberg's library. It reads no rows; {@code iceberg.rows} does. Read
- * {@link io.nyala.storage.iceberg.IcebergTables} first, then {@link
- * io.nyala.storage.iceberg.IcebergSnapshot}.
+ * The metadata of Iceberg tables: schemas, snapshots, the files that a scan must read, and commits.
+ * Iceberg's library is used only in this package and its subpackages. This package reads no rows;
+ * {@code iceberg.rows} does. For queries, read {@link io.nyala.storage.iceberg.IcebergTables}
+ * first. For changes, read {@link io.nyala.storage.iceberg.IcebergCatalog} and {@link
+ * io.nyala.storage.iceberg.IcebergEdit}.
+ *
+ * <p>The package has more than 30 classes because reading and changing share the package-private
+ * checks of file locations.
  */
 @NullMarked
 package io.nyala.storage.iceberg;

@@ -238,6 +238,23 @@ final class IcebergDefinitionTest {
   }
 
   @Test
+  void metadataTablesListTheManifestsAndFilesOfAllSnapshots() {
+    createFilled("listed", "orc");
+    run("truncate table listed partition (p = 7)");
+    assertThat(
+            run(
+                "select existing_data_files_count, deleted_data_files_count from default.listed.manifests"))
+        .containsExactly("[2, 1]");
+    assertThat(
+            run("select count(distinct reference_snapshot_id) from default.listed.all_manifests"))
+        .containsExactly("[2]");
+    for (String files : List.of("all_files", "all_data_files")) {
+      assertThat(run("select distinct file_path from default.listed." + files)).hasSize(3);
+    }
+    assertThat(run("select * from default.listed.all_delete_files")).isEmpty();
+  }
+
+  @Test
   void onlyOldOrphansAreDeleted() throws Exception {
     createFilled("littered", "orc");
     Path young = Files.writeString(server.location("littered").resolve("young"), "x");
