@@ -11,8 +11,8 @@ interface ValueDecoder {
    * @param count number of rows
    * @param nonNullCount number of these rows that are not null, which is the number of values in
    *     the stream
-   * @param nulls marks the NULL rows; {@code null} if there are none. The returned vector takes
-   *     ownership of the array
+   * @param nulls marks the NULL rows; null if there are none. The returned vector takes ownership
+   *     of the array
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls);
 
