@@ -253,9 +253,9 @@ public final class AccessStatements {
   }
 
   /**
-   * Compiles a GRANT or REVOKE of privileges. Checks the user's access by name first, and then
-   * whether the object exists. When the statement runs, the policy admin decides whether the user
-   * may make the change.
+   * Compiles a GRANT or REVOKE of privileges. Checks that the user may access an object of that
+   * name before it checks that the object exists. When the statement runs, the policy admin decides
+   * whether the user may make the change.
    */
   private CompiledStatement change(StatementContext context, PrivilegeGrant grant) {
     if (grant.revoke() && grant.grantOption()) {
@@ -293,9 +293,9 @@ public final class AccessStatements {
   }
 
   /**
-   * Refuses to grant or revoke a right on an object if tags in the catalog hide some of its data
-   * from the user. The policy admin makes the same check for policies, but it has no access to the
-   * tags that are stored in the catalog. Administrators are exempt.
+   * Refuses to grant or revoke a right on an object if tag-based policies hide some of the object's
+   * data from the user. The policy admin makes the same check for policies, but it has no access to
+   * the tags that are stored in the catalog. Administrators are exempt.
    */
   private void requireNoHiddenData(StatementContext context, SecurableObject on) {
     TableObject object =

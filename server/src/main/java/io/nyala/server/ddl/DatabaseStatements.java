@@ -225,7 +225,8 @@ final class DatabaseStatements {
         cancellation -> {
           if (statement.cascade()) {
             while (!tryDropWithTables(context, name, cancellation)) {
-              cancellation.check(); // a table was created meanwhile
+              // A table was created concurrently, so try again.
+              cancellation.check();
             }
           } else {
             cancellation.runChange(() -> editor(context, name).drop(name, false));

@@ -17,10 +17,9 @@ final class EmptyDirectoryCheck {
   private EmptyDirectoryCheck() {}
 
   /**
-   * Refuses a directory that contains files, with one exception: files in the default directory
-   * that belong to no existing table, because a dropped table has left them. An existing table may
-   * have files in the default directory of another name, because RENAME does not move the files of
-   * an external table.
+   * Refuses a directory that contains files. The exception is a default directory with leftover
+   * files of a dropped table. Files in a default directory can also belong to an existing table
+   * with another name, because RENAME does not move the files of an external table.
    *
    * @throws NyalaException LOCATION_NOT_EMPTY
    */

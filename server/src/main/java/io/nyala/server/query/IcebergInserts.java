@@ -50,10 +50,16 @@ import java.util.stream.Stream;
  * commits a new snapshot. Thread-safe.
  */
 final class IcebergInserts {
-  /** How often a statement runs at most if other writers keep changing the rows that it reads. */
+  /**
+   * Maximum number of attempts of a statement when concurrent writers change the rows that it
+   * reads.
+   */
   private static final int MAX_ATTEMPTS = 20;
 
-  /** The heap is divided by this number to get the limit for earlier deletes in the coordinator. */
+  /**
+   * Limits the coordinator's memory for earlier deletes, which a commit merges into new deletion
+   * vectors. The limit is the maximum heap size divided by this number.
+   */
   private static final int DELETES_HEAP_DIVISOR = 8;
 
   private final Planner planner;
@@ -79,7 +85,8 @@ final class IcebergInserts {
   /**
    * Returns whether the writes of a statement go to Iceberg tables.
    *
-   * @throws NyalaException NOT_SUPPORTED if only some of them do
+   * @throws NyalaException NOT_SUPPORTED if the statement writes both Iceberg tables and other
+   *     targets
    */
   static boolean areTargets(List<WriteSource> sources) {
     long count =
@@ -106,7 +113,8 @@ final class IcebergInserts {
 
   /**
    * Compiles the INSERTs of one statement. All rows are written before the first commit. Iceberg
-   * cannot commit several tables at once, so the commits then follow each other, as in Hive.
+   * cannot commit several tables at once, so the INSERTs are committed one after another, as in
+   * Hive.
    */
   CompiledStatement insert(List<WriteSource> sources) {
     requireSeparateOverwrites(sources);
@@ -144,7 +152,10 @@ final class IcebergInserts {
         });
   }
 
-  /** Refuses an INSERT OVERWRITE that could replace the rows of another INSERT of its statement. */
+  /**
+   * Rejects a statement in which an INSERT OVERWRITE could replace the rows that another INSERT of
+   * the same statement writes.
+   */
   private static void requireSeparateOverwrites(List<WriteSource> sources) {
     List<Analysis.InsertInto> inserts =
         sources.stream()
@@ -190,7 +201,8 @@ final class IcebergInserts {
         if (i == 0) {
           throw e;
         }
-        // not the code of the cause, which could make a client repeat the committed INSERTs
+        // Do not reuse the error code of the cause. That code could make a client retry the
+        // statement and repeat the INSERTs that are already committed.
         throw new NyalaException(
             ErrorCode.STORAGE_ERROR,
             "The first "
@@ -208,7 +220,8 @@ final class IcebergInserts {
   /**
    * Compiles UPDATE, DELETE or MERGE.
    *
-   * @param copyContext plans the second query, which copy-on-write needs
+   * @param copyContext planner context for a second query. In copy-on-write mode, that query copies
+   *     the unchanged rows of the affected data files.
    */
   CompiledStatement changeRows(WriteSource source, RowChangeKind kind, PlannerContext copyContext) {
     TableSnapshot table = target(source).orElseThrow();
@@ -255,7 +268,7 @@ final class IcebergInserts {
         });
   }
 
-  /** Compiles CREATE TABLE AS. Nobody sees the table before it has all its rows. */
+  /** Compiles CREATE TABLE AS. The table becomes visible only after all its rows are written. */
   CompiledStatement createTable(
       WriteSource source,
       NewTable table,
@@ -286,7 +299,9 @@ final class IcebergInserts {
         });
   }
 
-  /** Compiles OPTIMIZE TABLE, which is also ALTER TABLE … COMPACT and CONCATENATE. */
+  /**
+   * Compiles OPTIMIZE TABLE, ALTER TABLE … COMPACT and CONCATENATE, which all rewrite data files.
+   */
   CompiledStatement rewriteFiles(
       TableSnapshot table, PlannerContext context, StatementScope scope) {
     WriteSource copy =
@@ -333,7 +348,7 @@ final class IcebergInserts {
     Analysis analysis =
         planner.analyze(planner.parse(StatisticsStatements.queryText(table, columns)), context);
     if (analysis.access().restrictsAny()) {
-      // the copy would store masked values, or lose the filtered rows
+      // Copying as this user would store masked values or lose the rows that the filter hides.
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
           "The files of "
@@ -360,7 +375,7 @@ final class IcebergInserts {
         source.snapshot().hdfsUser(table), source.context().constants().queryId(), cancellation);
   }
 
-  /** The plan of a query that ends in sinks. */
+  /** A planned query that writes its rows to data files, with the statement that it belongs to. */
   private record PlannedRows(WriteSource source, PlannedQuery planned) {}
 
   private PlannedRows plan(
@@ -387,7 +402,10 @@ final class IcebergInserts {
     return report;
   }
 
-  /** Runs a query of {@link #analyzeCopy} over the chosen files only. */
+  /**
+   * Copies the rows of selected data files into new files. Runs the query from {@link #analyzeCopy}
+   * with its scan restricted to {@code files}.
+   */
   private void copyRows(
       IcebergTableWrite write,
       PlannedRows query,

@@ -49,8 +49,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Runs the query of a write and stores its rows in a table: lock the table, stage the files,
- * commit. Thread-safe.
+ * Runs the query of a writing statement and stores its rows in a table. It locks the table, writes
+ * files to a staging directory, and commits them. Thread-safe.
  */
 final class InsertRunner {
 
@@ -73,7 +73,7 @@ final class InsertRunner {
     this.clock = clock;
   }
 
-  /** What a write needs to know about its statement. */
+  /** The source of the rows of one write: the analysed query and the context in which it runs. */
   record WriteSource(
       Analysis analysis,
       PlannerContext context,
@@ -86,7 +86,7 @@ final class InsertRunner {
   }
 
   /**
-   * Returns the check of the rights that a statement needs while it runs.
+   * Returns a check that the user still has the rights that the writes need.
    *
    * @param requests all writes of the statement, at least one
    */
@@ -97,7 +97,7 @@ final class InsertRunner {
         clock);
   }
 
-  /** A target with the request that produces its rows. */
+  /** A write target, paired with the query that produces its rows. */
   record PlannedWrite(WriteTarget target, WriteSource request) {
     String queryId() {
       return request.context().constants().queryId();
@@ -119,7 +119,7 @@ final class InsertRunner {
    * Writes the rows of several targets. Stages all rows first, and then changes either all targets
    * or none.
    *
-   * @param commit passed before rows and tags become visible
+   * @param commit is marked as passed just before rows and tags become visible
    * @return number of rows written
    */
   long write(List<PlannedWrite> writes, CancellationToken cancellation, CommitPoint commit) {
@@ -144,12 +144,15 @@ final class InsertRunner {
       }
       return rows;
     } finally {
-      open.abort(); // does nothing after a commit
+      // After a successful commit, abort() does nothing.
+      open.abort();
       writes.forEach(write -> catalog.invalidate(write.target().table()));
     }
   }
 
-  /** Checks that the user still has the rights with which the rows of a write were read. */
+  /**
+   * Checks that the user still has the rights that were needed to read the source rows of a write.
+   */
   void requireRights(WriteSource request, GrantedAccess access) {
     new StatementRights(List.of(access), request.session(), clock).run();
   }
@@ -173,17 +176,15 @@ final class InsertRunner {
         targets, hdfsUser(writes.get(0)), cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS);
   }
 
-  /**
-   * Returns the user as whom files are written in HDFS; it is the same for all targets of a
-   * statement.
-   */
+  /** Returns the HDFS user that writes the files. All targets of a statement have the same user. */
   private static String hdfsUser(PlannedWrite write) {
     return write.request().snapshot().hdfsUser(write.target().table().name());
   }
 
   /**
-   * Returns the signed decision that tells executors as which user to write; empty if they write as
-   * the service.
+   * Returns a signed access decision that permits executors to write to the staging directory as
+   * the impersonated user. Returns empty without impersonation; executors then write as the service
+   * user.
    */
   static Optional<AccessDecision> decision(WriteSource request, TableName table, String staging) {
     PlannerContext context = request.context();
@@ -202,8 +203,8 @@ final class InsertRunner {
   }
 
   /**
-   * Adds inherited tags to the table before the new rows become visible. If the commit then fails,
-   * the table keeps the additional tags.
+   * Copies the tags (security classifications) of the source columns to the target columns before
+   * the new rows become visible. If the commit then fails, the table keeps the additional tags.
    */
   private void inheritTags(PlannedWrite write) {
     WriteSource request = write.request();
@@ -218,9 +219,10 @@ final class InsertRunner {
   }
 
   /**
-   * Returns the tags that the columns of a table must inherit from the rows of a write.
+   * Returns the tags that the target columns must inherit from their source columns and do not have
+   * yet, by column name.
    *
-   * @param columns the columns of the rows, in order
+   * @param columns the target columns, in the order of the query's output
    */
   static Map<String, Set<String>> missingTags(
       WriteSource request, TableSnapshot table, List<Column> columns) {
@@ -247,7 +249,8 @@ final class InsertRunner {
       CancellationToken cancellation) {
     WriteSource request = write.request();
     WriteTarget target = write.target();
-    // the limits are meant for new partitions, and UPDATE and DELETE create none
+    // The limits on dynamic partitions apply to new partitions. UPDATE and DELETE only write to
+    // existing partitions, so these are exempt.
     int exempt = target.changesRows() ? request.snapshot().partitions(target.table()).size() : 0;
     WriteSpec spec =
         target.spec(
@@ -270,14 +273,16 @@ final class InsertRunner {
         access);
   }
 
-  /** Runs a plan that ends in sinks, and returns their report. */
+  /**
+   * Runs a plan whose final operators (sinks) write files, and returns their report of the files.
+   */
   SinkReport run(
       PlannedQuery planned, ReadPlan read, WriteSource request, CancellationToken cancellation) {
     return run(planned, read, request, cancellation, unused -> {});
   }
 
   /**
-   * Runs a plan that ends in sinks, and returns their report.
+   * Runs a plan whose final operators (sinks) write files, and returns their report of the files.
    *
    * @param onFailure receives the report of the sinks that had finished when the plan failed
    */
@@ -324,7 +329,10 @@ final class InsertRunner {
                         + "]"));
   }
 
-  /** Returns the parameter k of the histograms that the session wants, or 0 for no histograms. */
+  /**
+   * Returns the session's size parameter (k) for the sketches of column histograms, or 0 if
+   * histograms are disabled.
+   */
   static int histogramSize(SessionSettings settings) {
     return settings.flag(SessionSetting.HISTOGRAMS)
         ? settings.integer(SessionSetting.HISTOGRAM_SIZE)

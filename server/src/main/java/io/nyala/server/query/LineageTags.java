@@ -85,8 +85,9 @@ final class LineageTags {
   }
 
   /**
-   * Returns the tags of a source column. A column of an old version or of a metadata table of an
-   * Iceberg table can hold the values of any current column, so it gets the tags of all of them.
+   * Returns the tags of a source column. For an Iceberg table, the name may be missing from the
+   * current schema because it belongs to an old snapshot or a metadata table. Such a column can
+   * hold the values of any current column, so it gets the tags of all current columns.
    */
   private static Set<String> sourceTags(TableSnapshot source, String name, TagPolicies policies) {
     Set<String> tags = new TreeSet<>(policies.of(source, name));

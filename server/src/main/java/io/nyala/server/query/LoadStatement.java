@@ -136,8 +136,8 @@ final class LoadStatement {
   }
 
   /**
-   * Removes the paths that the user may not read from the matches of a pattern. An error would
-   * reveal that they exist.
+   * Returns the paths that the user may read among the matches of a glob pattern. The other paths
+   * are skipped silently, because an error would reveal that they exist.
    */
   private List<String> filterReadable(List<String> matches) {
     return matches.stream()
@@ -150,7 +150,10 @@ final class LoadStatement {
     return removesSourceFiles && table.transactions() == Transactions.NONE;
   }
 
-  /** Deletes the files that an INSERT has read in place of a move. Never fails the statement. */
+  /**
+   * Deletes the source files after an INSERT has loaded them, if Hive would have moved them. A
+   * failure is logged and does not fail the statement.
+   */
   void removeSources(ExecutionListener listener) {
     if (!removesSourceFiles) {
       return;

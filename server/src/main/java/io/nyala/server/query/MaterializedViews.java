@@ -52,9 +52,9 @@ import java.util.Optional;
 
 /**
  * Statements that fill materialized views. Their rows are written like those of other tables. Then
- * the catalog records a "proof", which is a digest of the view's files and of the source files from
- * which they were computed. A view without a valid proof can be queried, but queries are not
- * rewritten to use it.
+ * the catalog records a "proof", a digest of the view's files and of the source tables' files. The
+ * proof shows whether the view is up to date. A view without a valid proof can be queried, but
+ * queries are not rewritten to use it.
  */
 final class MaterializedViews {
 

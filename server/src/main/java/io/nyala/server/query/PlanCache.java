@@ -152,8 +152,8 @@ final class PlanCache {
   }
 
   /**
-   * Adds a plan. Ignores plans that are valid for one run only, and plans that would evict too many
-   * others.
+   * Adds a plan. Ignores plans that are valid for one run only, plans of very long statements, and
+   * plans that would fill more than a quarter of the cache.
    */
   synchronized void put(Key key, Entry entry) {
     long bytes = entry.estimatedBytes(key);

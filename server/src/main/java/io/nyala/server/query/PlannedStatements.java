@@ -53,9 +53,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Statements that contain a query but are not queries themselves: INSERT, UPDATE, DELETE, MERGE,
- * LOAD DATA, CREATE TABLE AS, views, ANALYZE and EXPLAIN. The planner checks the rights to the
- * tables that their queries read.
+ * Compiles the statements that contain a query but are not queries themselves: INSERT, UPDATE,
+ * DELETE, MERGE, LOAD DATA, CREATE TABLE AS, views, ANALYZE and EXPLAIN. The planner checks the
+ * rights to the tables that their queries read.
  */
 final class PlannedStatements {
   private final Planner planner;
@@ -116,7 +116,8 @@ final class PlannedStatements {
         .form("EXPLAIN PHYSICAL, FRAGMENTS", "explain physical select a from t")
         .form("EXPLAIN LOCKS", "explain locks select a from t")
         .form("EXPLAIN VECTORIZATION", "explain vectorization select a from t")
-        .handlerRequires(SELECT, ColumnObject.class) // and the rights of the explained statement
+        // The rights of the explained statement are also required.
+        .handlerRequires(SELECT, ColumnObject.class)
         .handleInScope(this::explain);
     section
         .on(Statement.ExplainTree.class, "EXPLAIN AST", "explain ast select a from t")
@@ -216,7 +217,7 @@ final class PlannedStatements {
         .supportsImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .handlerRequires(CREATE, TableObject.class)
-        .handlerRequires(ALTER, TableObject.class) // with OR REPLACE
+        .handlerRequires(ALTER, TableObject.class) // ALTER is needed only for OR REPLACE.
         .handle(this::createView);
     section
         .on(AlterViewAs.class, "ALTER VIEW … AS", "alter view v as select a from t")
@@ -302,8 +303,8 @@ final class PlannedStatements {
   }
 
   /**
-   * Replaces the path of INSERT OVERWRITE DIRECTORY by its normal form, which policies use, and
-   * checks that the user may write there.
+   * Normalizes the path of an INSERT OVERWRITE DIRECTORY, because policies match normalized paths,
+   * and checks that the user may write to it. Returns other statements unchanged.
    */
   private static Statement.Write authorizeDirectory(
       Statement.Write write, StatementContext context) {
@@ -433,7 +434,10 @@ final class PlannedStatements {
         explain, explained, plannerContexts.contexts(context, explained.size()), context);
   }
 
-  /** LOAD DATA has a plan only if it rewrites the files instead of moving them. */
+  /**
+   * Compiles EXPLAIN LOAD DATA. A query plan is shown only if the load rewrites the files instead
+   * of moving them.
+   */
   private CompiledStatement explainLoad(
       Statement.Explain explain, Statement.LoadData statement, StatementContext context) {
     PlannerContext planning = plannerContexts.contexts(context, 1).get(0);

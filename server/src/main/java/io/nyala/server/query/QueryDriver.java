@@ -56,8 +56,8 @@ public final class QueryDriver implements StatementExecutor {
   private static final int AUDITED_CHARACTERS = 4_096;
 
   /**
-   * Suffix of the query id if a statement is planned again. Each run needs an id of its own,
-   * because executors and commits already know the earlier ones.
+   * Suffix of the query id if a statement is planned again. Each attempt needs a new id, because
+   * the ids of earlier attempts were already used for executor tasks and commits.
    */
   private static final String REPLAN_SUFFIX = "-again";
 
@@ -137,18 +137,20 @@ public final class QueryDriver implements StatementExecutor {
             SessionStatement.Prepare.class,
             "PREPARE … FROM",
             "prepare p from select a from t where a = ?")
-        .supportsImpersonation() // the prepared statement is checked when it is compiled
+        // The prepared statement gets its own impersonation check when it is compiled.
+        .supportsImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .handleInScope(this::prepare);
     statements
         .section(SESSION)
         .on(SessionStatement.Execute.class, "EXECUTE … USING", "execute q using 1")
-        .supportsImpersonation() // the prepared statement is checked when it is compiled
+        // The prepared statement gets its own impersonation check when it is compiled.
+        .supportsImpersonation()
         .handlerRequires(SELECT, ColumnObject.class)
         .handleInScope(this::execute);
   }
 
-  /** Returns the table of all statements. */
+  /** Returns the registry of all supported statements and their handlers. */
   StatementTable statements() {
     return statements;
   }
@@ -228,10 +230,11 @@ public final class QueryDriver implements StatementExecutor {
   }
 
   /**
-   * Compiles a statement under other policies, without running it. For administrators.
+   * Compiles a statement under the given policies instead of the active ones, without running it.
+   * Administrators use this to try out policies.
    *
-   * @param session a session that belongs to no client
-   * @return the text, with the row filters and masks of the policies inserted
+   * @param session an internal session that no client is connected to
+   * @return the SQL text, with the row filters and masks of the policies inserted
    * @throws NyalaException the errors of {@link #compile}
    */
   public String compileWithPolicies(AccessControl others, StatementSession session, String text) {
@@ -248,7 +251,8 @@ public final class QueryDriver implements StatementExecutor {
 
   private CompiledStatement compile(String text, StatementScope scope) {
     StatementSession session = scope.context().session();
-    // KILL must not wait for a metastore that does not respond
+    // Skip the plan cache for KILL. The lookup uses the metastore, and KILL must work even if the
+    // metastore does not respond.
     if (KILL_PATTERN.matcher(text).lookingAt()) {
       return statements.compile(scope, planner.parse(text));
     }
@@ -280,7 +284,7 @@ public final class QueryDriver implements StatementExecutor {
         snapshot.materializedViews().keySet());
   }
 
-  /** Returns the statement with a cached plan, if there is a valid one. */
+  /** Returns a statement that runs a cached plan, or empty if no valid plan is cached. */
   private Optional<CompiledStatement> findCachedStatement(PlanCache.Key key, StatementScope scope) {
     PlannerContext planning = plannerContexts.context(scope.context());
     QuerySnapshot snapshot = scope.snapshot();
@@ -306,7 +310,7 @@ public final class QueryDriver implements StatementExecutor {
   }
 
   private CompiledStatement prepare(StatementScope scope, SessionStatement.Prepare prepare) {
-    // report errors at PREPARE instead of EXECUTE
+    // Compile once with NULL parameters, so that errors appear at PREPARE instead of EXECUTE.
     var unused = compile(prepare.text().withNulls(), scope);
     return catalogStatements.actionStatement(
         () -> scope.context().session().definitions().prepare(prepare.name(), prepare.text()));
@@ -339,7 +343,7 @@ public final class QueryDriver implements StatementExecutor {
     GrantedAccess access = access(analysis, planned);
     if (key.isPresent()
         && !session.hasOwnNames()
-        // no SET or USE has run since the key was computed
+        // Cache the plan only if no SET or USE has run since the key was computed.
         && key.get().equals(planKey(key.get().text(), session, scope.snapshot()))) {
       GrantedAccess kept = access.detachedCopy(accessControl);
       PlanCache.Entry entry = new PlanCache.Entry(schema, planned, kept, scope.snapshot().states());
@@ -350,8 +354,8 @@ public final class QueryDriver implements StatementExecutor {
   }
 
   /**
-   * Returns the rights that the analysis has checked, and those for the materialized views that the
-   * plan reads.
+   * Returns all rights that a plan depends on: the rights checked during analysis, plus the rights
+   * on the materialized views that the plan reads.
    */
   static GrantedAccess access(Analysis analysis, PlannedQuery planned) {
     List<GrantedAccess> views =

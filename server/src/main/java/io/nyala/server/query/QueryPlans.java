@@ -50,7 +50,10 @@ final class QueryPlans {
     this.runner = runner;
   }
 
-  /** What the scans of a plan read, by plan node. EXPLAIN and the operation log show it. */
+  /**
+   * The splits and the read summary of each table scan, by plan node id. EXPLAIN and the operation
+   * log show the summaries.
+   */
   record ReadPlan(Map<Integer, List<Split>> splits, Map<Integer, SplitPlanner.Plan> scans) {}
 
   PlannedQuery planQuery(Analysis analysis, PlannerContext context, SessionSettings settings) {
@@ -78,8 +81,9 @@ final class QueryPlans {
       SessionSettings settings,
       CancellationToken cancellation) {
     OptimizerContext planning = optimizerContext(context, settings);
+    // ANALYZE, which writes no files, must read the table itself instead of a materialized view.
     OptimizerContext withViews =
-        write.statistics().withoutFiles() // must read the table itself, no materialized view
+        write.statistics().withoutFiles()
             ? planning
             : new OptimizerContext(
                 planning.catalog(),
@@ -162,7 +166,10 @@ final class QueryPlans {
     return new ReadPlan(splits, scans);
   }
 
-  /** Returns what a scan reads. Only its node has the constants of this run. */
+  /**
+   * Returns the specification of a table scan. It is taken from the plan node, because only the
+   * node contains the constants of the current run.
+   */
   private static ScanSpec specification(PlannedQuery planned, int nodeId) {
     Deque<PlanNode> nodes = new ArrayDeque<>();
     planned.plan().fragments().forEach(fragment -> nodes.add(fragment.root()));
@@ -199,7 +206,7 @@ final class QueryPlans {
         zone);
   }
 
-  /** Returns what the scans of one state of a table read. */
+  /** Returns the specifications of all scans that read the given snapshot of a table. */
   static List<ScanSpec> scansOf(PlannedQuery planned, TableSnapshot table) {
     return planned.scans().stream()
         .filter(

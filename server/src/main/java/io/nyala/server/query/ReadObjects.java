@@ -29,8 +29,8 @@ import java.util.TreeSet;
 
 /**
  * Answers EXPLAIN DEPENDENCY and EXPLAIN AUTHORIZATION in Hive's layout. Lists only the objects
- * that appear in the user's own statement. Leaves out what views and policies read, and the
- * partitions of tables that a policy filters.
+ * that appear in the user's own statement. Omits the tables that are read only inside views, row
+ * filters or masks. Also omits the partitions of tables with a row filter.
  */
 final class ReadObjects {
   private ReadObjects() {}

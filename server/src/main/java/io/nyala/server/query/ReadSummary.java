@@ -12,8 +12,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Writes to the operation log what a query reads of each table and how much was pruned. Leaves out
- * what only a policy reads.
+ * Writes a line to the operation log for each table scan, with the partitions, files and bytes to
+ * read and the amount that was pruned. Omits the scans that access policies hide from the user.
  */
 final class ReadSummary {
   private ReadSummary() {}
@@ -68,8 +68,8 @@ final class ReadSummary {
   }
 
   /**
-   * Returns the nodes below a row filter or mask of a policy, and the nodes of fragments that only
-   * a policy reads.
+   * Returns the ids of the plan nodes that the user must not see. These are the nodes below a row
+   * filter or mask, and the nodes of fragments that only evaluate a policy.
    */
   static Set<Integer> hiddenNodes(PlannedQuery planned) {
     Set<Integer> hidden = new HashSet<>();

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans and runs a statement again if a commit of another writer conflicts with it, or if files
- * that it was to read were replaced or removed after it was planned. Each plan is authorized like
- * the first. The statement fails instead if
+ * Retries a statement with a new plan after a conflict. A conflict is a conflicting commit of
+ * another writer, or an input file that was replaced or removed after planning. Each new plan is
+ * authorized again. The statement fails instead if
  *
  * <ul>
  *   <li>the client may have seen a row
@@ -112,14 +112,20 @@ final class ReplannedStatement implements CompiledStatement {
     cancellation.check();
   }
 
-  /** Returns a check that does not hold a reference to the plan, so that the plan can be freed. */
+  /**
+   * Returns the rights check of the current attempt. The check does not hold a reference to the
+   * plan, so that the plan can be freed.
+   */
   @Override
   public Runnable rights() {
     AtomicReference<Runnable> current = rights;
     return () -> current.get().run();
   }
 
-  /** Records whether any rows were delivered. If there were none, no retraction is needed. */
+  /**
+   * Records whether any rows were delivered to the consumer. If none were, a retry does not need to
+   * discard any.
+   */
   private static final class TrackingConsumer implements ResultConsumer {
     private final ResultConsumer consumer;
     private boolean hasDeliveredRows;

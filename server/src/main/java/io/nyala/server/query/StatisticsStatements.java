@@ -79,7 +79,7 @@ final class StatisticsStatements {
       WriteSource request) {}
 
   /**
-   * @param analyze turns the text of a query into a request
+   * @param analyze parses, analyses and authorizes the SQL text of a query
    */
   CompiledStatement compile(
       AnalyzeTable statement,
@@ -207,7 +207,8 @@ final class StatisticsStatements {
 
   /**
    * Returns the canonical name for a partition's values. Directories such as {@code month=01} and
-   * {@code month=1} have the same name, so they are read in separate rounds.
+   * {@code month=1} have the same canonical name, so {@link #analyze} reads them with separate
+   * queries.
    */
   private static String canonicalPartitionName(TableSnapshot table, PartitionSnapshot partition) {
     return PartitionNames.name(

@@ -34,13 +34,13 @@ import java.util.Optional;
 final class TableWrites {
   private TableWrites() {}
 
-  /** The work of a statement. Returns the number of rows written. */
+  /** The work of a writing statement. {@code run} returns the number of rows written. */
   interface Action {
     long run(CancellationToken cancellation, CommitPoint commit);
   }
 
   /**
-   * Runs a statement that writes to existing tables or to directories.
+   * Returns a statement that writes to existing tables or to directories.
    *
    * @param requests one for each INSERT of the statement, or one for UPDATE, DELETE or MERGE
    * @param committed runs after the commit
@@ -129,7 +129,8 @@ final class TableWrites {
     boolean create();
 
     /**
-     * Drops the table again, but removes nothing that belongs to others. Never throws.
+     * Drops the table that {@link #create} created. Does not remove tables or files that this
+     * statement did not create. Never throws.
      *
      * @return false if the table may still exist
      */
@@ -140,7 +141,7 @@ final class TableWrites {
   }
 
   /**
-   * Runs CREATE TABLE AS.
+   * Compiles CREATE TABLE AS.
    *
    * @param undo drops the table with the rights of the user
    * @param complete runs after the rows were written
@@ -207,7 +208,10 @@ final class TableWrites {
     }
   }
 
-  /** Creates a table, then writes its rows. If that fails, drops the table again. */
+  /**
+   * Returns a statement that creates a table and writes its rows. If the write fails, the statement
+   * drops the table.
+   */
   static CompiledStatement create(
       InsertRunner writing, Catalog catalog, Creation creation, WriteSource request) {
     return statement(
@@ -231,7 +235,8 @@ final class TableWrites {
             return rows;
           } finally {
             if (!written && !creation.undo()) {
-              // forbids a retry, which would mistake the remaining table for that of another user
+              // The table could not be dropped. Prevent a retry of the statement, which would
+              // mistake the leftover table for another user's table.
               commit.pass();
             }
           }
@@ -239,8 +244,8 @@ final class TableWrites {
   }
 
   /**
-   * Returns whether the directory of a new table contains files. They can be left from a dropped
-   * external table.
+   * Returns whether the directory of a new table contains files. A dropped external table may have
+   * left files there.
    */
   private static boolean hasFiles(Catalog catalog, TableSnapshot table, String hdfsUser) {
     PartitionSnapshot directory =
@@ -268,6 +273,9 @@ final class TableWrites {
   }
 
   /**
+   * Wraps an action in a statement that has no result set. The statement can be retried until the
+   * action passes its commit point.
+   *
    * @param maxAttempts see {@link CompiledStatement#maxAttempts}
    */
   static CompiledStatement statement(StatementRights rights, int maxAttempts, Action action) {

@@ -32,7 +32,7 @@ record WriteTarget(
     Mode mode,
     List<Literal> staticPartition,
     List<Column> dynamicPartitionColumns) {
-  /** What happens to the rows that the table has. */
+  /** The effect of the write on the table's existing rows. */
   enum Mode {
     /** Existing rows are kept. */
     APPEND,
@@ -50,7 +50,9 @@ record WriteTarget(
     }
   }
 
-  /** Creates a target whose rows determine their partitions. */
+  /**
+   * Creates a target in which all partition columns are dynamic: their values come from the rows.
+   */
   WriteTarget(TableSnapshot table, Mode mode) {
     this(table, mode, List.of(), table.partitionColumns());
   }
@@ -90,8 +92,9 @@ record WriteTarget(
   /**
    * Describes the write for the planner and the executors.
    *
-   * @param keys present for a full ACID table
-   * @param exemptPartitions number of partitions that do not count for the limits of the session
+   * @param keys settings for writing ACID row ids; present only for a full ACID table
+   * @param exemptPartitions number of partitions that do not count toward the session's limit on
+   *     dynamic partitions
    */
   WriteSpec spec(
       String staging,

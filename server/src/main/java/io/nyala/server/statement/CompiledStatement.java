@@ -5,7 +5,9 @@ import java.util.Optional;
 
 /** A statement that is ready to run once. */
 public interface CompiledStatement {
-  /** A statement runs once, and once more if its files have changed. */
+  /**
+   * The default number of attempts: one run, and one retry if the statement's files have changed.
+   */
   int DEFAULT_ATTEMPTS = 2;
 
   /**
@@ -24,8 +26,8 @@ public interface CompiledStatement {
   long run(ResultConsumer consumer, CancellationToken cancellation);
 
   /**
-   * Returns whether the statement may be compiled and run again after {@link #run} has failed. It
-   * may as long as it has made no change that others can see.
+   * Returns whether the statement may be compiled and run again after {@link #run} has failed. A
+   * retry is permitted as long as the statement has made no change that others can see.
    */
   default boolean mayRunAgain() {
     return false;
@@ -42,7 +44,10 @@ public interface CompiledStatement {
     return () -> {};
   }
 
-  /** Returns how often the statement runs at most while {@link #mayRunAgain} is true. */
+  /**
+   * Returns the maximum number of attempts. A retry also requires that {@link #mayRunAgain} is
+   * true.
+   */
   default int maxAttempts() {
     return DEFAULT_ATTEMPTS;
   }

@@ -30,8 +30,8 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
    * One syntax of a statement.
    *
    * @param text the syntax as the language reference shows it
-   * @param example a complete statement that runs against the tables that the test of the language
-   *     reference creates
+   * @param example a complete statement; the test of the language reference runs it against its own
+   *     tables
    */
   public record Form(String text, String example) {}
 
@@ -90,8 +90,8 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
   }
 
   /**
-   * Returns the part of a statement whose entry decides whether it works under impersonation; null
-   * if there is none.
+   * Returns the nested part of a statement that determines its impersonation support, such as the
+   * change of an ALTER TABLE. Returns null if this entry determines the support itself.
    */
   final @Nullable Object partOf(Object statement) {
     return partExtractor == null ? null : partExtractor.apply(type.cast(statement));
@@ -111,7 +111,8 @@ public abstract sealed class EntryFacts<S, E extends EntryFacts<S, E>>
   }
 
   /**
-   * Returns the rights that the statement may require on the objects that appear in its own text.
+   * Returns the rights that the statement may require. Only rights on objects in the statement's
+   * own text are included.
    */
   public final Set<RequiredRight> rights() {
     return Set.copyOf(rights);

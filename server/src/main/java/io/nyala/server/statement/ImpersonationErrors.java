@@ -7,7 +7,8 @@ import io.nyala.storage.hdfs.HdfsAccess;
 
 /**
  * Errors for statements that are refused under impersonation, where HDFS checks the permissions of
- * the user. Such a statement would act with the rights of the service or of the metastore instead.
+ * the user. These statements are refused because they would access HDFS as the service or the
+ * metastore instead of the user.
  */
 public final class ImpersonationErrors {
   private ImpersonationErrors() {}

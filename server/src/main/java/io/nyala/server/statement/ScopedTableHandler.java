@@ -3,14 +3,18 @@ package io.nyala.server.statement;
 import io.nyala.spi.catalog.TableSnapshot;
 
 /**
- * Compiles a statement about one table that runs a query, and so needs the statement's whole scope.
+ * Compiles a statement that refers to one table and runs a query. The query needs the full {@link
+ * StatementScope}.
  *
  * @param <S> the statement, or the change of an ALTER TABLE
  */
 @FunctionalInterface
 public interface ScopedTableHandler<S> {
   /**
-   * @param table the table that the statement names; the entry's rights on it are already checked
+   * Compiles the statement.
+   *
+   * @param table the table in the statement; the rights that the statement's entry declares have
+   *     already been checked
    */
   CompiledStatement compile(StatementScope scope, TableSnapshot table, S statement);
 }

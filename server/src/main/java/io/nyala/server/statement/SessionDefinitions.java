@@ -21,7 +21,10 @@ public final class SessionDefinitions {
    */
   private static final long MAX_CHARACTERS = 16 << 20;
 
-  /** Estimated overhead of each piece of a prepared text between two parameters, in characters. */
+  /**
+   * Estimated memory overhead of each piece of a prepared statement, in characters. The statement's
+   * text is split into pieces at its parameters.
+   */
   private static final int PIECE_OVERHEAD_CHARACTERS = 50;
 
   /**

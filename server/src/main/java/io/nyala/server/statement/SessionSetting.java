@@ -264,8 +264,8 @@ public enum SessionSetting {
   }
 
   /**
-   * Returns whether a setting names a default file format that Nyala cannot use as a default.
-   * Tables can get such a format only through STORED AS.
+   * Returns whether the key sets a default file format and the value is a format that Nyala does
+   * not support as a default. Tables can get such a format only through STORED AS.
    */
   static boolean isUnsupportedDefaultFormat(String key, String value) {
     return find(key)

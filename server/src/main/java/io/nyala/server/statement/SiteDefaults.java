@@ -25,8 +25,9 @@ public final class SiteDefaults {
   private final Map<SessionSetting, String> values = new EnumMap<>(SessionSetting.class);
 
   /**
-   * Reads the defaults. The default format of managed tables is read only if the site makes
-   * transactional tables by default, because the format decides whether they are full ACID tables.
+   * Reads the defaults. The default format of managed tables is read only if {@code hive-site.xml}
+   * makes new tables transactional by default, because the format decides whether they are full
+   * ACID tables.
    *
    * @param site returns the value of a key in the site's files, or null
    */

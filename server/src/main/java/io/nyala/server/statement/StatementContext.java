@@ -97,9 +97,9 @@ public record StatementContext(
   }
 
   /**
-   * Requires the right to give an object another owner. If policies grant rights to owners, a user
-   * needs all rights for this. Otherwise a user who may only alter the object could become the
-   * owner and gain the other rights.
+   * Checks that the user may change the owner of an object. If policies grant rights to owners, the
+   * user needs the right ALL on the object. Otherwise a user who may only alter the object could
+   * become the owner and gain the other rights.
    */
   public void requireOwnerChange(SecurableObject object) {
     if (accessControl.grantsToOwners()) {
@@ -161,8 +161,8 @@ public record StatementContext(
       return false;
     }
     requireOverlappingTables(AccessAction.WRITE, location);
-    // Probing a child path finds the tables that contain the whole directory, and ignores tables in
-    // its subdirectories.
+    // The child path "_" is a dummy. Looking it up finds the tables that contain the whole
+    // directory, but not the tables in its subdirectories.
     boolean isInsideTable = !overlappingTables.apply(location + "/_").isEmpty();
     if (!isInsideTable
         && pathFinder.find(location, path -> isVisibleToReaders(location, path)).isPresent()) {
@@ -172,8 +172,8 @@ public record StatementContext(
   }
 
   /**
-   * Returns whether readers of a table see a file. They ignore hidden files, such as those that
-   * failed writes leave.
+   * Returns whether a table scan would read a file. Scans ignore hidden files, such as the
+   * leftovers of failed writes.
    */
   private static boolean isVisibleToReaders(String location, String path) {
     return Arrays.stream(path.substring(location.length()).split("/", -1))
@@ -211,12 +211,13 @@ public record StatementContext(
     if (deniedPath.isPresent()) {
       AccessAction last = actions.get(actions.size() - 1);
       try {
-        // records the refusal in the audit log
+        // Repeat the check with require(), which records the refusal in the audit log.
         accessControl.require(access, requests(actions, deniedPath.get()));
       } catch (NyalaException e) {
         throw e.code() == ErrorCode.ACCESS_DENIED ? accessDeniedError(last, location, e) : e;
       }
-      requireContents(actions, location); // the policies have changed meanwhile, so check again
+      // The path is now allowed, so the policies have changed. Check again.
+      requireContents(actions, location);
     }
   }
 
@@ -288,9 +289,9 @@ public record StatementContext(
   }
 
   /**
-   * Requires a database that the user may select with USE and list. Every user may do so with
-   * {@code default}, because sessions start in that database. Its name is no secret, and listings
-   * show only what policies allow.
+   * Checks that the user may switch to a database with USE and list its contents. The database
+   * {@code default} is permitted for every user, because sessions start in it. Its name is no
+   * secret, and listings show only what policies allow.
    *
    * @throws NyalaException the errors of {@link #requireDatabase}
    */
@@ -400,8 +401,8 @@ public record StatementContext(
   }
 
   /**
-   * Requires that the user may see the names of all partitions. They contain the values that the
-   * partition columns have in any row.
+   * Requires that the user may see the names of all partitions. Partition names reveal the values
+   * of the partition columns, including those of hidden rows.
    *
    * @throws NyalaException ACCESS_DENIED without SELECT on a partition column, with a row filter,
    *     or with a mask on a partition column

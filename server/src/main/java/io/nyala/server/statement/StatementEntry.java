@@ -82,8 +82,8 @@ public final class StatementEntry<S extends Statement> extends EntryFacts<S, Sta
   }
 
   /**
-   * Declares what a statement requires of its one table. The requirements are checked in the order
-   * of their declaration.
+   * Declares the access requirements of a statement that refers to a single table. The requirements
+   * are checked in the order of their declaration.
    */
   public static final class OnTable<S extends Statement> {
     private final StatementEntry<S> entry;
@@ -111,13 +111,16 @@ public final class StatementEntry<S extends Statement> extends EntryFacts<S, Sta
       return this;
     }
 
-    /** Sets the handler and adds the entry to the table. */
+    /** Sets the handler and adds the entry to the {@link StatementTable}. */
     public void handle(TableHandler<S> statementHandler) {
       handleInScope(
           (scope, table, statement) -> statementHandler.compile(scope.context(), table, statement));
     }
 
-    /** Works as {@link #handle}, for a handler that needs the statement's whole scope. */
+    /**
+     * Sets a handler that needs the full {@link StatementScope}, and adds the entry to the {@link
+     * StatementTable}.
+     */
     public void handleInScope(ScopedTableHandler<S> statementHandler) {
       entry.handleInScope(
           (scope, statement) -> {

@@ -14,9 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The table of all statements, with one entry for each type that the parser produces. The entries
- * determine which handler compiles a statement, whether it is refused under impersonation, the
- * error for unsupported statements, and the language reference:
+ * The registry of all supported statements, with one entry for each statement type of the parser.
+ * An entry specifies the statement's handler and whether the statement works under impersonation
+ * (HDFS access as the user). A statement without an entry is rejected as unsupported. The language
+ * reference is generated from the entries. Example:
  *
  * <pre>{@code
  * table.section(TABLES)

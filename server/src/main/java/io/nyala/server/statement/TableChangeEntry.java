@@ -14,9 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of one change that ALTER TABLE can make. The entry of ALTER TABLE itself declares what
- * all changes require: the right ALTER on the table, and that no row filter or mask applies to the
- * user.
+ * The {@link StatementTable} entry for one form of ALTER TABLE, called a change. The entry of ALTER
+ * TABLE itself declares what all changes require: the right ALTER on the table, and that no row
+ * filter or mask applies to the user.
  */
 public final class TableChangeEntry<C extends TableChange>
     extends EntryFacts<C, TableChangeEntry<C>> {
@@ -53,9 +53,9 @@ public final class TableChangeEntry<C extends TableChange>
 
   /**
    * Declares that the change does not require SELECT on every column, or that the handler checks
-   * this itself where it is needed. All other changes require it. Policies refer to tables and
-   * columns by name, so a user could otherwise get around a policy by renaming data or reading them
-   * in another way.
+   * this itself where it is needed. By default, a change requires SELECT on every column. Policies
+   * refer to tables and columns by name, so a user could otherwise get around a policy by renaming
+   * data or reading them in another way.
    */
   public TableChangeEntry<C> needsOnlyAlter() {
     alterSuffices = true;
@@ -78,7 +78,9 @@ public final class TableChangeEntry<C extends TableChange>
         (scope, table, change) -> compiling.compile(scope.context(), table, change));
   }
 
-  /** Works as {@link #onIceberg}, for a handler that runs a query. */
+  /**
+   * Sets a handler for Iceberg tables that runs a query and needs the full {@link StatementScope}.
+   */
   public TableChangeEntry<C> onIcebergInScope(ScopedTableHandler<C> compiling) {
     icebergHandler = compiling;
     return this;
@@ -98,7 +100,7 @@ public final class TableChangeEntry<C extends TableChange>
             });
   }
 
-  /** Sets the handler and adds the entry to the table. */
+  /** Sets the handler and adds the entry to the {@link StatementTable}. */
   public void handle(TableChangeHandler<C> compiling) {
     handler = compiling;
     if (!alterSuffices) {

@@ -114,7 +114,7 @@ public final class TemporaryTables implements TemporaryNames {
     }
     return GENERATED_NAME
         .matcher(readable)
-        .replaceAll("temporary"); // tables that were dropped meanwhile
+        .replaceAll("temporary"); // The remaining generated names belong to dropped tables.
   }
 
   /**

@@ -110,8 +110,8 @@ record AuditEvent(String service, String host, StatementText statementRecording)
   }
 
   /**
-   * Converts an event from Ranger's field names to the field names that the policy admin's audit
-   * search returns, which resemble those of {@link AuditRecord}.
+   * Converts a stored audit event to an entry of the policy admin's audit search. The event has
+   * Ranger's field names. The field names of the entry resemble those of {@link AuditRecord}.
    */
   static ObjectNode read(JsonNode event) {
     ObjectNode entry = JsonNodeFactory.instance.objectNode();

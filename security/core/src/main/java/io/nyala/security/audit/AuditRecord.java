@@ -58,7 +58,9 @@ public record AuditRecord(
    */
   public record Outcome(
       boolean allowed, long policyId, long policyVersion, long roleVersion, String reason) {
-    /** Returns the outcome of a decision that no policy takes part in, such as a login. */
+    /**
+     * Returns the outcome of a decision that is made without evaluating policies, such as a login.
+     */
     public static Outcome withoutPolicy(boolean allowed, String reason) {
       return new Outcome(allowed, -1, -1, -1, reason);
     }

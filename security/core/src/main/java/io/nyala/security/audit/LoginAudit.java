@@ -5,9 +5,9 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Records logins in the audit log. Anybody can cause refused logins, so their records never wait
- * for the disk. Only a few refusals per second are recorded individually. Further refusals are only
- * counted, and the next record contains the count. Thread-safe.
+ * Records logins in the audit log. Anybody can cause refused logins, so the caller never waits
+ * until such a record is on disk. Only a few refused logins per second get their own record.
+ * Further refused logins are counted, and the next record contains the count. Thread-safe.
  */
 public final class LoginAudit {
   private static final int MAX_REASON_LENGTH = 300;

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes the decisions of one access check to the audit log. Each decision gets a record, but
- * columns of a table with the same decision by the same policy share one record.
+ * Writes the decisions of one access check to the audit log. Each decision gets its own record,
+ * with one exception: columns of one table share a record if the same policy made the same decision
+ * for them.
  */
 record DecisionAudit(AuditLog audit, InstantSource clock) {
-  /** End of the reason in records about row filters and masks. */
+  /** Suffix of the reason in the audit records of row filters and masks, as in "mask applies". */
   static final String APPLIES_SUFFIX = " applies";
 
   /** The properties that decisions must share to go into one record. */
@@ -55,7 +56,7 @@ record DecisionAudit(AuditLog audit, InstantSource clock) {
   /**
    * Records which columns of a table are masked, with one record per policy.
    *
-   * @param columns masked columns by the id of the policy
+   * @param columns names of the masked columns, keyed by the id of the policy that masks them
    */
   void recordMasks(
       AccessContext context,

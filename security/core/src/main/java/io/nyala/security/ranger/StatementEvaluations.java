@@ -27,8 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordinator's side of {@link StatementEvaluation}. Fetches the questions of the policy admin,
- * evaluates them and sends the answers, on a thread of its own. Thread-safe.
+ * Evaluates SQL statements against trial policies on behalf of the policy admin (the service that
+ * stores policies). Each {@link StatementEvaluation} contains sets of policies and questions; a
+ * question is a user and a statement. This class runs in the coordinator. On its own thread, it
+ * fetches the evaluations, compiles their statements and sends the results back. Thread-safe.
  */
 final class StatementEvaluations implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StatementEvaluations.class);
@@ -54,12 +56,12 @@ final class StatementEvaluations implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Starts to answer questions. */
+  /** Sets the compiler for the statements. Pending evaluations are ignored until it is set. */
   void serve(StatementCompiler statements) {
     compiler = statements;
   }
 
-  /** Signals that the policy admin has questions. Returns immediately. */
+  /** Schedules the fetching of the policy admin's pending evaluations. Returns immediately. */
   void onQuestionsPending() {
     StatementCompiler statements = compiler;
     if (statements == null || !isFetchScheduled.compareAndSet(false, true)) {
@@ -75,11 +77,13 @@ final class StatementEvaluations implements AutoCloseable {
             }
           });
     } catch (RejectedExecutionException e) {
-      // The process is stopping.
+      // The executor is shut down because the process is stopping, so no answer is needed.
     }
   }
 
-  /** Answers the next question. Returns false if there is none, or if the answer cannot be sent. */
+  /**
+   * Fetches and answers the next evaluation. Returns false if none is pending or an error occurs.
+   */
   private boolean answerNext(StatementCompiler statements) {
     try {
       JsonNode next = admin.call("POST", path, null);
@@ -96,7 +100,10 @@ final class StatementEvaluations implements AutoCloseable {
     }
   }
 
-  /** Returns the answers, ordered by set of policies and then by question. */
+  /**
+   * Answers each question under each policy set. The result is ordered by policy set, then by
+   * question.
+   */
   private List<Answer> answers(StatementEvaluation evaluation, StatementCompiler statements) {
     List<Answer> answers = new ArrayList<>();
     for (PolicySet policies : evaluation.policies()) {

@@ -40,9 +40,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * ADD, REPLACE and CHANGE COLUMNS. Existing files are read by position, so columns of ORC tables
- * can neither be moved nor dropped, as in Hive. The metastore decides which types may replace which
- * (metastore.disallow.incompatible.col.type.changes).
+ * ADD, REPLACE and CHANGE COLUMNS. The columns of existing files are matched by position, so
+ * columns of ORC tables can neither be moved nor dropped, as in Hive. The metastore decides which
+ * types may replace which (metastore.disallow.incompatible.col.type.changes).
  */
 final class ColumnChanges {
   private final TableEditor editor;
@@ -134,8 +134,8 @@ final class ColumnChanges {
 
   /**
    * Changes the columns that the metastore stores for partitions. Nyala reads files by the columns
-   * of the table and ignores the columns of partitions, which only Hive uses. A partition may
-   * therefore get only columns that the table has at the same position.
+   * of the table and ignores the columns of partitions, which only Hive uses. Each new column of a
+   * partition must therefore match the table's column at the same position.
    */
   private CompiledStatement alterPartitions(
       StatementContext context,
@@ -185,9 +185,9 @@ final class ColumnChanges {
   }
 
   /**
-   * UPDATE COLUMNS: replaces the columns by those of the table's own schema. Only Avro tables have
-   * such a schema. For JSON tables nothing changes, because only the metastore could find out their
-   * columns.
+   * Compiles UPDATE COLUMNS, which replaces the columns in the metastore with the columns of the
+   * table's Avro schema. For JSON tables nothing changes, because only the metastore could find out
+   * their columns.
    */
   CompiledStatement update(
       StatementContext context,
@@ -252,9 +252,10 @@ final class ColumnChanges {
   }
 
   /**
-   * Returns the tags that columns must get because they take the place of others. Files are read by
-   * position, so a column shows the values of the column that it replaces. Refuses to drop trailing
-   * columns that have tags, because their values would appear in the next column that is added.
+   * Returns the tags that each new column must inherit from the old column at the same position.
+   * Files are read by position, so a column shows the values of the column that it replaces.
+   * Refuses to drop trailing columns that have tags, because their values would appear in the next
+   * column that is added.
    */
   static Map<String, Set<String>> inheritedTags(
       TagPolicies policies, TableSnapshot table, List<Column> columns) {

@@ -71,7 +71,8 @@ final class CompactionRequests {
     }
     String pool = choosePool(table, change);
     List<PartitionSnapshot> partitions = selectPartitions(context, table, keys);
-    // the error message of a failed compaction may name files, partitions and write ids
+    // The error message of a failed compaction may contain files, partitions and write ids. Show it
+    // only to users who may read the whole table without a row filter or mask.
     boolean showsReasons = context.readsAllUnchanged(table);
     return CatalogTask.cancellable(
         cancellation -> {
@@ -153,8 +154,8 @@ final class CompactionRequests {
 
   /**
    * Under impersonation, requires that HDFS lets the user write the directories. The check is
-   * needed because the compaction worker runs as the directories' owner, and the cleaner then
-   * deletes the old files.
+   * needed because the compaction worker runs as the directories' owner, and the compaction cleaner
+   * then deletes the old files.
    */
   private boolean requireWritable(
       StatementContext context, TableSnapshot table, List<PartitionSnapshot> partitions) {

@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * ADD, REPLACE and CHANGE COLUMN for Iceberg tables. Files are read by field id, so a column keeps
- * its values when it is renamed or moved. CASCADE has no effect.
+ * Compiles ADD, REPLACE and CHANGE COLUMN for Iceberg tables. Iceberg matches the columns of data
+ * files by field id, so a column keeps its values when it is renamed or moved. CASCADE has no
+ * effect.
  */
 final class IcebergColumnChanges {
   private final IcebergChanges changes;
@@ -45,7 +46,10 @@ final class IcebergColumnChanges {
         context, table, edit -> edit.definition().addColumns(table.columns(), added));
   }
 
-  /** Drops the columns that the statement omits. As in Hive, it must not change anything else. */
+  /**
+   * Compiles REPLACE COLUMNS, which drops the columns that the statement omits. As in Hive, any
+   * other change to the columns is rejected.
+   */
   CompiledStatement replace(StatementContext context, TableSnapshot table, ReplaceColumns replace) {
     List<ColumnDefinition> remaining = replace.columns();
     List<String> dropped = new ArrayList<>();

@@ -50,15 +50,22 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * The forms of ALTER TABLE that exist only for Iceberg tables. Like all forms, they need ALTER and
- * SELECT on all columns, without a row filter or mask. Those that change or delete rows or files
- * need UPDATE as well.
+ * Compiles the forms of ALTER TABLE that exist only for Iceberg tables. Like every ALTER TABLE,
+ * they need ALTER on the table and SELECT on all columns, and no row filter or mask may apply to
+ * the user. Forms that change or delete rows or files also need UPDATE.
  */
 final class IcebergStatements {
-  /** Hive's default for the age of orphan files (AlterTableExecuteAnalyzer). */
+  /**
+   * Default minimum age of the files that DELETE ORPHAN-FILES deletes, as in Hive's
+   * AlterTableExecuteAnalyzer. An orphan file is a file that the table's metadata does not refer
+   * to.
+   */
   private static final Duration DEFAULT_ORPHAN_AGE = Duration.ofDays(3);
 
-  /** Younger files are never deleted as orphans, because a running write may still commit them. */
+  /**
+   * Files below this age are never deleted as orphans, because a running write may still commit
+   * them.
+   */
   private static final Duration MIN_ORPHAN_AGE = Duration.ofDays(1);
 
   private final CoordinatorStorage storage;
@@ -154,7 +161,7 @@ final class IcebergStatements {
   }
 
   /**
-   * Completes the entry of a change.
+   * Registers the handler for a form of ALTER TABLE that only Iceberg tables support.
    *
    * @param compiler checks the statement and returns the work that runs later
    */
@@ -167,7 +174,7 @@ final class IcebergStatements {
                 changes.compile(context, table, compiler.apply(context, change)));
   }
 
-  /** Works as {@link #handle}, for a change that also needs the right UPDATE. */
+  /** Registers a handler like {@link #handle}, and also requires the UPDATE right on the table. */
   private <C extends TableChange> void handleAsWrite(
       TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
     entry
@@ -269,7 +276,9 @@ final class IcebergStatements {
         });
   }
 
-  /** Reads a table and its files past all caches. Called while the table is locked. */
+  /**
+   * Reloads a table and lists its files, bypassing all caches. Called while the table is locked.
+   */
   private IcebergConversion.Source listFiles(TableSnapshot compiled, IcebergCaller caller) {
     storage.catalog().invalidate(compiled);
     TableSnapshot table = TableChanges.reloadTable(storage.catalog().metastore(), compiled.name());

@@ -90,7 +90,10 @@ final class ImpersonatedRename {
     }
   }
 
-  /** Returns whether the metastore may regard the directory as named after the table. */
+  /**
+   * Returns whether the directory is named after the table, so that the metastore might move it
+   * during a rename.
+   */
   private boolean isNamedAfterTable(TableSnapshot table, Path directory) {
     return table.kind() == TableKind.MANAGED_TABLE
         ? directory.getName().equalsIgnoreCase(table.name().table())

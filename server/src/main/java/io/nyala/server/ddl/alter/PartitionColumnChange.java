@@ -63,8 +63,8 @@ final class PartitionColumnChange {
   }
 
   /**
-   * Checks the values of all partitions. Reads the partitions again, to include those that were
-   * added since the statement was compiled.
+   * Checks that the value of every partition can be converted to the column's new type. Reads the
+   * partitions again, to include those that were added since the statement was compiled.
    */
   private void requireReadable(TableSnapshot table, int index, Column column) {
     catalog.invalidate(table);

@@ -153,7 +153,9 @@ final class PropertyChanges {
     return iceberg.compile(context, table, edit -> edit.definition().changeProperties(changed));
   }
 
-  /** Returns the keys of the statement, each with the value null. */
+  /**
+   * Returns a map from each key of UNSET TBLPROPERTIES to null. A null value removes the property.
+   */
   private static Map<String, @Nullable String> removals(
       TableSnapshot table, UnsetProperties unset) {
     Map<String, @Nullable String> removed = new HashMap<>();

@@ -237,8 +237,8 @@ final class StorageChanges {
   }
 
   /**
-   * Checks the locations of SET SKEWED LOCATION. Hive reads the rows of skewed values from there
-   * instead of the table's own directories; Nyala does not.
+   * Authorizes and returns the locations of SET SKEWED LOCATION. Hive reads the rows with skewed
+   * values from these locations instead of the table's own directories. Nyala does not read them.
    */
   private static Map<List<String>, String> skewedLocations(
       StatementContext context, SetSkewedLocations set) {
@@ -296,8 +296,8 @@ final class StorageChanges {
 
   /**
    * Changes the buckets of a table. Existing files were not written with these buckets, although
-   * their names may suggest it. A table with files is therefore marked, so that its buckets are
-   * never pruned.
+   * their names may suggest it. If the table has files, a table parameter is therefore set that
+   * disables bucket pruning.
    */
   private CompiledStatement changeBuckets(
       StatementContext context, TableSnapshot table, Optional<BucketSpec> buckets) {

@@ -79,9 +79,9 @@ final class TableProperties {
   }
 
   /**
-   * Refuses to make a transactional table non-transactional or external. Its directories would be
-   * read as one plain table then, with the rows of aborted and overwritten writes. The metastore
-   * ignores the case of these keys.
+   * Refuses to make a transactional table non-transactional or external. Readers would then treat
+   * all files as table data, including the rows of aborted and overwritten writes. Property keys
+   * are compared without case, as in the metastore.
    */
   private static void requireStillTransactional(
       TableSnapshot table, Collection<String> keys, Map<String, String> values) {

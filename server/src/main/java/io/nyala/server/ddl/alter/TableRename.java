@@ -44,7 +44,7 @@ final class TableRename {
   /**
    * Compiles a rename. Under the new name, the user needs the rights to create and alter a table.
    * Under the old name, the user needs the right to read all columns. Otherwise the user could gain
-   * access to data by a name with weaker policies.
+   * access to data by choosing a name to which weaker policies apply.
    */
   CompiledStatement compile(
       StatementContext context, TableSnapshot table, List<PartitionKey> partition, Rename rename) {
@@ -96,7 +96,8 @@ final class TableRename {
 
   /**
    * Compiles the rename of an Iceberg table. Its directory must not move, because its metadata has
-   * absolute paths. Rights and tags also cover former columns, which old snapshots still have.
+   * absolute paths. The access check and the copied tags also cover renamed and dropped columns,
+   * because old snapshots still contain them.
    */
   CompiledStatement compileForIceberg(
       StatementContext context, TableSnapshot table, Rename rename) {

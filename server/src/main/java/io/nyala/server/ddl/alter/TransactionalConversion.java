@@ -54,8 +54,8 @@ final class TransactionalConversion {
   }
 
   /**
-   * Compiles a conversion. It needs the rights of a user who may read and replace all rows, because
-   * it renames the files, and its errors name partitions.
+   * Compiles a conversion. The user needs UPDATE on the table and SELECT on all columns, because
+   * the conversion renames files and its errors can contain partition names.
    *
    * @param properties all properties that the statement changes
    */
@@ -137,7 +137,10 @@ final class TransactionalConversion {
     }
   }
 
-  /** Returns the new paths of those files of one directory that do not have Hive's names. */
+  /**
+   * Plans the renames for one directory. Returns a map from old to new path for each file whose
+   * name does not follow Hive's naming scheme.
+   */
   private static Map<Path, Path> planRenames(TableSnapshot table, List<DataFile> files) {
     Set<String> usedNames = new HashSet<>();
     files.forEach(file -> usedNames.add(file.name()));

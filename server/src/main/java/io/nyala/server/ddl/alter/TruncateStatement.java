@@ -95,8 +95,9 @@ final class TruncateStatement {
   }
 
   /**
-   * Compiles a commit that removes files. Naming a partition requires SELECT on all columns,
-   * because the outcome depends on the bounds of the files.
+   * Compiles TRUNCATE for an Iceberg table, as a commit that removes data files. A PARTITION clause
+   * requires SELECT on all columns, because the outcome depends on the minimum and maximum column
+   * values of the files.
    */
   private CompiledStatement compileForIceberg(
       StatementContext context, TableSnapshot table, TruncateTable statement) {

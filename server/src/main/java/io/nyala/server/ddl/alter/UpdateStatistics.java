@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * UPDATE STATISTICS: stores statistics that a user specifies. The optimizer uses them for
- * estimates, but no query result is computed from them, because the statement removes the mark by
- * which the metastore declares statistics accurate.
+ * estimates, but no query result is computed from them, because the statement removes the parameter
+ * COLUMN_STATS_ACCURATE, which marks statistics as exact.
  */
 final class UpdateStatistics {
   private static final Set<String> TABLE_STATISTICS_KEYS =
@@ -88,14 +88,14 @@ final class UpdateStatistics {
               context,
               table,
               partition,
-              // before the write, so that no reader treats the new statistics as accurate
+              // Clear the mark first, so that no reader treats the new statistics as accurate.
               CLEAR_ACCURACY_MARK);
           writer.updateColumns(table, List.of(delta));
           alter(
               context,
               table,
               partition,
-              // again, because the metastore has marked the new statistics as accurate
+              // Clear the mark again, because the metastore sets it when it stores statistics.
               CLEAR_ACCURACY_MARK);
         });
   }
@@ -154,7 +154,10 @@ final class UpdateStatistics {
                     "column type not found: " + table.name() + " has no data column " + name));
   }
 
-  /** The statistics that a statement gives for one column, under Hive's names. */
+  /**
+   * The statistics that a statement specifies for one column, keyed by Hive's names such as
+   * numNulls.
+   */
   private record GivenColumnStatistics(Column column, Map<String, String> values) {
     ColumnSummary summary() {
       TypeKind kind = column.type().kind();
@@ -221,7 +224,10 @@ final class UpdateStatistics {
       return count;
     }
 
-    /** Parses a value into the form that literals of the type have. */
+    /**
+     * Parses the statistic {@code name} into the Java value that a literal of {@code type} would
+     * hold.
+     */
     private Object parseValue(String name, DataType type) {
       String text = values.get(name);
       if (text == null) {
@@ -244,8 +250,8 @@ final class UpdateStatistics {
     }
 
     /**
-     * Converts a number for a date or a time. Dates may be given in days since 1970, times in
-     * seconds since 1970.
+     * Converts a number to a date (days since 1970) or a timestamp (seconds since 1970). Returns
+     * null for other types.
      */
     private static @Nullable Object fromEpochNumber(TypeKind kind, long number) {
       return switch (kind) {

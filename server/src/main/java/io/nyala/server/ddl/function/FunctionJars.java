@@ -10,8 +10,8 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Checks access to the jars that statements refer to. The policies must allow the user to read the
- * jar and, under impersonation, HDFS must, too. This check is needed because the service itself
- * reads the jar for everybody who calls its functions.
+ * jar. Under impersonation, the HDFS permissions must also allow it. The check is needed because
+ * the service later reads the jar with its own rights for every caller of the jar's functions.
  */
 public final class FunctionJars {
   private final HdfsAccess hdfs;

@@ -69,7 +69,7 @@ public final class FunctionStatements {
   }
 
   /**
-   * Declares the entries of these statements, except those of SHOW and DESCRIBE.
+   * Registers the statements about functions and macros, except SHOW and DESCRIBE.
    *
    * @param expressions checks the expressions of macros
    */

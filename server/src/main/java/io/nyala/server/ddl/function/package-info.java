@@ -1,6 +1,6 @@
 /**
- * Creates, drops and lists the functions and macros of users. How statements find and call
- * functions belongs to {@code server.function}. Read {@link
+ * Creates, drops and lists the functions and macros of users. The code that resolves and calls
+ * functions is in {@code server.function}. Read {@link
  * io.nyala.server.ddl.function.FunctionStatements} first.
  */
 @NullMarked

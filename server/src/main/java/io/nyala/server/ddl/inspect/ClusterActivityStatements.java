@@ -37,7 +37,7 @@ import java.util.Set;
  */
 final class ClusterActivityStatements {
   /**
-   * Lists the locks of a database and a table. An empty argument stands for all databases or all
+   * Lists locks, filtered by database and table. An empty argument means all databases or all
    * tables.
    */
   @FunctionalInterface
@@ -144,10 +144,11 @@ final class ClusterActivityStatements {
   }
 
   /**
-   * Returns the row of a lock.
+   * Returns the result row for a lock.
    *
-   * @param seesHolder whether the user may know who holds the lock of a transaction. SHOW
-   *     TRANSACTIONS hides the holder, and Hive's query ids contain the user's name
+   * @param seesHolder whether the user may see who holds the lock. If false, the user, host and
+   *     agent of a transaction's lock are hidden. SHOW TRANSACTIONS also hides other users, and the
+   *     agent can be a Hive query id, which contains the user name.
    */
   private static String[] formatRow(LockDetail lock, boolean seesHolder) {
     boolean hidden = lock.transaction() != 0 && !seesHolder;
@@ -178,8 +179,8 @@ final class ClusterActivityStatements {
   }
 
   /**
-   * Answers SHOW RESOURCE PLANS. Nyala has none; pools in its configuration divide the executors
-   * among users.
+   * Compiles SHOW RESOURCE PLANS, whose result is always empty. Instead of Hive's resource plans,
+   * Nyala uses configured pools to divide the executors among users.
    */
   CompiledStatement showResourcePlans(ShowResourcePlans statement) {
     if (statement.plan().isPresent()) {

@@ -103,7 +103,10 @@ final class CompactionList {
     return new TableName(request.getDbname(), request.getTablename());
   }
 
-  /** Checks the rights to the database, table and partition that the statement names. */
+  /**
+   * Checks the rights to the database, table and partition in the statement. Returns a filter that
+   * selects their compactions.
+   */
   private Predicate<ShowCompactResponseElement> authorizedScopeFilter(
       StatementContext context, ShowCompactions statement) {
     Optional<String> database = statement.database().map(Identifier::name);
@@ -134,8 +137,9 @@ final class CompactionList {
   }
 
   /**
-   * Returns how much the user may see of a table's compactions. A row filter or mask hides them,
-   * because their partitions, times and write ids depend on all rows.
+   * Returns how much the user may see of a table's compactions. A user with a row filter or mask
+   * sees none, because the partitions, times and write ids of compactions can reveal information
+   * about hidden rows.
    */
   private static Disclosure disclosure(StatementContext context, TableName name) {
     List<TableObject> object = List.of(new TableObject(name.database(), name.table()));
@@ -203,7 +207,7 @@ final class CompactionList {
 
   /** Returns the order of the rows. Without sort keys they keep the metastore's order. */
   private static Comparator<String[]> rowComparator(List<PartitionOrder> keys) {
-    // a neutral first comparator: all rows have the same length
+    // Start with a comparator that treats all rows as equal; they all have the same length.
     Comparator<String[]> order = Comparator.comparingInt(row -> row.length);
     for (PartitionOrder key : keys) {
       int column = COLUMNS.indexOf(key.column().name());

@@ -34,7 +34,7 @@ final class ConstraintText {
     this.constraints = constraints;
   }
 
-  /** Adds the section "# Constraints" if there are any. */
+  /** Adds the section "# Constraints" to the output if the table has constraints. */
   void describe(TableDetails details) {
     if (constraints.isEmpty()) {
       return;
@@ -94,10 +94,10 @@ final class ConstraintText {
   }
 
   /**
-   * Returns the ALTER TABLE statements that create the constraints again. Leaves out disabled
-   * constraints without RELY, as Hive does.
+   * Returns the ALTER TABLE statements that recreate the constraints. As in Hive, a constraint is
+   * omitted if it is both DISABLE and NORELY.
    *
-   * @param tableName the name that CREATE TABLE has, so that all statements mean the same table
+   * @param tableName the table name exactly as printed in the preceding CREATE TABLE statement
    */
   List<String> statements(String tableName) {
     List<String> statements = new ArrayList<>();

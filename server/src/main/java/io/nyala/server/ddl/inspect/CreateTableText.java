@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
  * Formats the lines of {@code SHOW CREATE TABLE} as Hive prints them, including trailing spaces.
  */
 final class CreateTableText {
-  /** Parameters that other clauses of the statement express, or that only Nyala itself uses. */
+  /**
+   * Table parameters that are omitted from TBLPROPERTIES. They are either printed as other clauses
+   * or internal to Nyala.
+   */
   private static final Set<String> HIDDEN_PARAMETERS =
       Set.of("EXTERNAL", "comment", Materialization.PROOF);
 
@@ -32,11 +35,12 @@ final class CreateTableText {
   private CreateTableText() {}
 
   /**
-   * Returns the lines.
+   * Returns the lines of the CREATE TABLE or CREATE VIEW statement.
    *
-   * @param written the table's name as the user wrote it; the lines contain the database only if
-   *     this name does
-   * @param skew the SKEWED BY clause, if the user may see its values
+   * @param written the table name as the user wrote it; the output includes the database only if
+   *     this name includes it
+   * @param skew the SKEWED BY clause to print; empty if the table has none or the user may not see
+   *     its values
    */
   static List<String> of(TableSnapshot table, QualifiedName written, NewTable.Skew skew) {
     CreateTableText text = new CreateTableText();
@@ -155,7 +159,7 @@ final class CreateTableText {
     }
   }
 
-  /** Returns a type in a form that can be parsed again, with names of struct fields quoted. */
+  /** Formats a type as valid SQL, with the names of struct fields in back quotes. */
   static String formatType(DataType type) {
     List<String> parts = new ArrayList<>();
     if (type instanceof DataType.StructType struct) {
@@ -183,7 +187,10 @@ final class CreateTableText {
     }
   }
 
-  /** Returns a text as a literal that can be copied. Escapes invisible characters. */
+  /**
+   * Returns a string as a SQL literal. Escapes quotes, backslashes, semicolons and control
+   * characters.
+   */
   static String quote(String text) {
     StringBuilder quoted = new StringBuilder("'");
     for (int i = 0; i < text.length(); i++) {

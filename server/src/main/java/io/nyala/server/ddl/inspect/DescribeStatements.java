@@ -215,7 +215,7 @@ final class DescribeStatements {
             .buckets()
             .map(buckets -> withVisibleColumns(context, table, buckets))
             .orElse(NO_BUCKETS),
-        context.readsAllUnchanged(table) // skew contains values of rows
+        context.readsAllUnchanged(table) // The skewed values are values of the table's rows.
             ? partition
                 .map(one -> metastore.partitionSkew(table.name(), one.name()))
                 .orElseGet(() -> loadDescription(table).skew())
@@ -272,7 +272,7 @@ final class DescribeStatements {
             && sources.size() == materialization.sources().size()
             && materialization.sources().stream()
                 .flatMap(source -> context.snapshot().table(source).stream())
-                // otherwise the answer could reveal that hidden rows have changed
+                // Otherwise the status could reveal that hidden rows have changed.
                 .allMatch(context::readsAllUnchanged);
     details.addProperty(
         "Outdated for Rewriting",

@@ -42,8 +42,8 @@ final class IcebergInspection {
   }
 
   /**
-   * Prints the statement that creates a table. Properties that describe the table's state are left
-   * out, so that the statement can be run again.
+   * Compiles SHOW CREATE TABLE. The output omits properties that describe the table's current
+   * state, so that it can be run as a statement.
    */
   CompiledStatement showCreateTable(
       StatementContext context, TableSnapshot table, ShowCreateTable statement) {
@@ -77,7 +77,10 @@ final class IcebergInspection {
         });
   }
 
-  /** Adds a line that opens a parenthesis, and then one line for each item. */
+  /**
+   * Adds the line {@code opening} and then one line for each item. The last item's line closes the
+   * parenthesis.
+   */
   private static void addList(String opening, List<String> items, TextRows rows) {
     rows.add(opening);
     for (int i = 0; i < items.size(); i++) {
@@ -102,8 +105,9 @@ final class IcebergInspection {
   }
 
   /**
-   * Adds Hive's block about the partition transforms of the columns that the user may see. Adds
-   * nothing if the metadata cannot be read, so that such a table can still be described.
+   * Adds the section "# Partition Transform Information" to the output of DESCRIBE. It lists only
+   * the transforms of columns that the user may see. Adds nothing if the Iceberg metadata cannot be
+   * read, so that DESCRIBE still works for the table.
    */
   void describeTransforms(StatementContext context, TableSnapshot table, TableDetails details) {
     List<PartitionTransform> transforms;
@@ -127,7 +131,10 @@ final class IcebergInspection {
     }
   }
 
-  /** A transform of a field of a struct is visible if the struct's column is. */
+  /**
+   * Returns whether the user may see the source column of a partition transform. For a field of a
+   * struct, the top-level column is checked.
+   */
   private static boolean isVisible(
       StatementContext context, TableSnapshot table, PartitionTransform transform) {
     return table.columns().stream()
@@ -136,8 +143,9 @@ final class IcebergInspection {
   }
 
   /**
-   * Lists the partitions of the current snapshot. Their names have values of current and former
-   * columns, so the user must be permitted to read all versions of the table unchanged.
+   * Compiles SHOW PARTITIONS, which lists the partitions of the current snapshot. Partition names
+   * can contain values of current, renamed and dropped columns. The user must therefore be
+   * permitted to read all these columns without a row filter or mask.
    */
   CompiledStatement showPartitions(
       StatementContext context, TableSnapshot table, ShowPartitions statement) {

@@ -236,7 +236,10 @@ final class ShowStatements {
         });
   }
 
-  /** Returns SKEWED BY only to users who may read the whole table, because it holds its values. */
+  /**
+   * Returns the SKEWED BY clause if the user may read the whole table, and no skew otherwise. The
+   * clause contains values of the table's rows.
+   */
   private NewTable.Skew visibleSkew(StatementContext context, TableSnapshot table) {
     if (table.isView() || !context.readsAllUnchanged(table)) {
       return NewTable.Skew.NONE;

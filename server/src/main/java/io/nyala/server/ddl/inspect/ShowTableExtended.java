@@ -29,9 +29,9 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * SHOW TABLE EXTENDED. The sizes and times of files depend on all rows. Only users who may read the
- * whole table without row filters or masks see them. Other users see {@code unknown}, which is also
- * Hive's placeholder.
+ * SHOW TABLE EXTENDED. File sizes and times can reveal information about hidden rows. They are
+ * therefore shown only to users who may read the whole table without row filters or masks. Other
+ * users see {@code unknown}, which is also Hive's placeholder.
  */
 final class ShowTableExtended {
   private final MetastoreCatalog metastore;
@@ -137,8 +137,8 @@ final class ShowTableExtended {
   }
 
   /**
-   * Adds up the files of a table or partition. Returns false if HDFS does not allow the user to
-   * list them.
+   * Adds the count, sizes and times of the files of a table or partition to {@code summary}.
+   * Returns false if HDFS does not allow the user to list them.
    */
   private static boolean summarize(
       StatementContext context,

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * SHOW TRANSACTIONS and ABORT TRANSACTIONS, for the transactions of all engines that use the
  * metastore. Ranger's Hive plugin demands no right for either, so in Hive every user can abort the
- * writes of all others. Nyala applies the plugin's rule for KILL QUERY instead: the transactions of
- * other users need SERVICEADMIN.
+ * writes of all others. Nyala applies the plugin's rule for KILL QUERY instead: a user needs
+ * SERVICEADMIN to see or abort the transactions of other users.
  */
 final class TransactionStatements {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionStatements.class);

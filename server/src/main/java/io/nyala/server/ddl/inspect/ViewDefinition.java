@@ -33,7 +33,8 @@ final class ViewDefinition {
       if (e.code() != ErrorCode.PARSE_ERROR) {
         throw e;
       }
-      return false; // the references of unparsable text cannot be checked
+      // If the view's text cannot be parsed, its references cannot be checked.
+      return false;
     }
   }
 

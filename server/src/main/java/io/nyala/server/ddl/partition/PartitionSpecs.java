@@ -170,8 +170,8 @@ public final class PartitionSpecs {
   }
 
   /**
-   * Returns a predicate for the partitions that fulfil all conditions of one group of DROP
-   * PARTITION.
+   * Returns a predicate for the partitions that fulfil all conditions of one PARTITION (…) clause
+   * of DROP PARTITION.
    */
   Predicate<PartitionSnapshot> conditionFilter(
       TableSnapshot table, List<PartitionComparison> conditions) {

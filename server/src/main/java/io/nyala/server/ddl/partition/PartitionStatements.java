@@ -36,7 +36,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** ALTER TABLE … ADD PARTITION and DROP PARTITION, with the entry of MSCK REPAIR TABLE. */
+/**
+ * Compiles ALTER TABLE … ADD PARTITION and DROP PARTITION. Also registers the handler of MSCK
+ * REPAIR TABLE.
+ */
 public final class PartitionStatements {
   private final CatalogEditor editor;
   private final TableEditor tableEditor;
@@ -133,8 +136,8 @@ public final class PartitionStatements {
         context,
         table,
         current -> {
-          moves.requireNoPendingMove(
-              table.name()); // a partition that is being moved would keep its rows
+          // A partition that is being moved would keep its files after the drop.
+          moves.requireNoPendingMove(table.name());
           Set<String> names = new TreeSet<>();
           for (Predicate<PartitionSnapshot> group : groups) {
             List<String> matched =

@@ -61,9 +61,9 @@ public final class AvroSchemaColumns {
   }
 
   /**
-   * Checks the properties that a statement gives to a table. If they contain a schema URL, the user
-   * must be allowed to read it, because the metastore reads the schema with its own rights and
-   * shows it to everybody who sees the table.
+   * Checks the table properties in a statement. If they contain a schema URL, the user must be
+   * allowed to read it, because the metastore reads the schema with its own rights and shows it to
+   * everybody who sees the table.
    *
    * @return the properties with the URL in its normal form; callers must use only this form
    * @throws NyalaException ACCESS_DENIED, or DDL_FAILED for a URL that is not a valid table
@@ -121,10 +121,10 @@ public final class AvroSchemaColumns {
   }
 
   /**
-   * Refuses a change of columns for tables that have a schema of their own, because the schema
-   * would hide the change. Hive does the same.
+   * Rejects a change of columns if the table has an Avro schema in its properties. That schema
+   * takes precedence, so the change would have no effect. Hive also rejects it.
    *
-   * @throws NyalaException DDL_FAILED if the table has a schema of its own
+   * @throws NyalaException DDL_FAILED if the table has such a schema
    */
   public static void requireNoOwnSchema(TableSnapshot table) {
     Map<String, String> serde = table.storage().serdeProperties();

@@ -60,9 +60,10 @@ public final class ConstraintStatements {
   }
 
   /**
-   * Returns the constraint that ALTER TABLE … CHANGE COLUMN adds. Existing rows are not checked. A
-   * table that was created without EXTERNAL can get it although the metastore calls it external;
-   * SHOW CREATE TABLE states the constraints of such a table in this way.
+   * Returns the constraint that ALTER TABLE … CHANGE COLUMN adds. Existing rows are not checked.
+   * External tables cannot have enabled constraints. The exception is a table that was created
+   * without EXTERNAL and that the metastore converted to an external table. SHOW CREATE TABLE
+   * prints the constraints of such a table as CHANGE COLUMN statements, and these must work.
    */
   public static Constraint columnConstraint(
       StatementContext context, TableSnapshot table, TableConstraint stated) {
@@ -90,7 +91,7 @@ public final class ConstraintStatements {
     parent.ifPresent(
         name -> {
           context.require(AccessAction.SELECT, name);
-          // otherwise an error would reveal which columns exist
+          // Authorize each parent column. Otherwise an error would reveal which columns exist.
           for (Identifier column : added.parentColumns()) {
             context.require(AccessAction.SELECT, column(name, column.name()));
           }
@@ -111,7 +112,9 @@ public final class ConstraintStatements {
         added.rely());
   }
 
-  /** Removes foreign keys that refer to columns that the user may not see. */
+  /**
+   * Returns the constraints, without the foreign keys whose parent columns the user may not see.
+   */
   public static List<Constraint> visibleConstraints(
       StatementContext context, List<Constraint> constraints) {
     return constraints.stream().filter(constraint -> isVisible(context, constraint)).toList();

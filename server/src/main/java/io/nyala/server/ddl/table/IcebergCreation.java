@@ -49,7 +49,8 @@ final class IcebergCreation {
       throw notSupported("constraints. Leave them out");
     }
     StorageClause clause = statement.storage();
-    // Hive's SHOW CREATE TABLE prints Iceberg's serde and its only property.
+    // Accept Iceberg's own serde and the property serialization.format, because the output of
+    // Hive's SHOW CREATE TABLE contains them.
     if (!clause.serde().map(IcebergDefinition.FORMAT.serdeLibrary()::equals).orElse(true)
         || !clause.serdeProperties().keySet().stream().allMatch("serialization.format"::equals)) {
       throw notSupported("ROW FORMAT or SERDEPROPERTIES. Use STORED AS and TBLPROPERTIES");
@@ -67,9 +68,9 @@ final class IcebergCreation {
   }
 
   /**
-   * Returns the checked properties of a new table.
+   * Validates and returns the properties of a new table, including its file format.
    *
-   * @param fileFormat the word after STORED AS
+   * @param fileFormat the format name in the STORED AS clause
    */
   static Map<String, String> properties(
       TableName table, Map<String, String> declared, Optional<String> fileFormat) {
@@ -89,9 +90,10 @@ final class IcebergCreation {
 
   /**
    * Returns the directory of a new table. A renamed Iceberg table keeps its directory, so the
-   * default directory may be in use. The new table then gets one with a random suffix.
+   * default directory may be in use. In that case, a random suffix is appended to the new table's
+   * directory.
    *
-   * @param declared the authorized LOCATION of the statement
+   * @param declared the LOCATION clause of the statement, already authorized
    */
   String chooseLocation(StatementContext context, TableName table, Optional<String> declared) {
     String location = declared.orElseGet(() -> storage.editor().defaultLocation(table));
@@ -110,7 +112,7 @@ final class IcebergCreation {
         : location;
   }
 
-  /** Returns whether the directory of a table is a location or is below it. */
+  /** Returns whether any table is stored in {@code location} or in one of its subdirectories. */
   private static boolean containsTable(StatementContext context, String location) {
     return context.overlappingTables().apply(location).stream()
         .flatMap(name -> context.snapshot().table(name).stream())
@@ -118,8 +120,9 @@ final class IcebergCreation {
   }
 
   /**
-   * Refuses a default directory that a renamed Iceberg table still has. A plain table would read
-   * the Iceberg table's files, and DROP TABLE would delete them.
+   * Checks that no Iceberg table is stored in the default directory of a new table. This can happen
+   * because a renamed Iceberg table keeps its directory. A new non-Iceberg table would read the
+   * Iceberg table's files, and DROP TABLE would delete them.
    */
   static void requireNoIcebergTableAt(StatementContext context, TableName table, String location) {
     if (context.overlappingTables().apply(location).stream()

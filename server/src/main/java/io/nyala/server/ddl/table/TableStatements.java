@@ -203,8 +203,8 @@ public final class TableStatements {
 
   /**
    * Completes a table that was just created in the metastore: adds its constraints and, if it is
-   * temporary, registers it with the session. If one of these steps fails, drops the table again.
-   * The metastore may refuse constraints, and the session may have ended.
+   * temporary, registers it with the session. Drops the table if a step fails, for example because
+   * the metastore refuses a constraint or the session has ended.
    */
   private void completeCreation(
       StatementContext context, QualifiedName written, NewTable created, List<Constraint> stated) {
@@ -242,9 +242,9 @@ public final class TableStatements {
   }
 
   /**
-   * Returns the name under which the catalog stores a new table. Every user who may see a database
-   * can create temporary tables in it, which nobody else can read. In {@code default}, where
-   * sessions start, every user can create them.
+   * Returns the name under which the catalog stores a new table. A temporary table gets a generated
+   * name and needs no CREATE right, because other users cannot read it. The user must only be
+   * permitted to see the database. That check is skipped for {@code default}, where sessions start.
    *
    * @return empty if the table exists and the statement says IF NOT EXISTS
    */
@@ -382,9 +382,9 @@ public final class TableStatements {
   }
 
   /**
-   * Works as {@link #newTable} for a statement with STORED BY ICEBERG. The result has its final
-   * location. Pass it with the statement's partitioning to {@link
-   * io.nyala.storage.iceberg.IcebergCatalog#beginCreation}.
+   * Authorizes and checks a CREATE TABLE … STORED BY ICEBERG, and returns its table like {@link
+   * #newTable}. The result has its final location. Pass it with the statement's partitioning to
+   * {@link io.nyala.storage.iceberg.IcebergCatalog#beginCreation}.
    */
   public Optional<NewTable> newIcebergTable(
       StatementContext context,
@@ -499,7 +499,10 @@ public final class TableStatements {
         transactionalChoice.parameters(context.session().settings(), table, keyword, likeKind));
   }
 
-  /** Checks the directory of a new table, and adds the tags of existing files in that directory. */
+  /**
+   * Checks the directory of a new table. If it contains files of other tables, adds the tags of
+   * those tables to the new table.
+   */
   private NewTable checkLocationAndInheritTags(StatementContext context, NewTable table) {
     if (Transactions.of(table.parameters()) != Transactions.NONE) {
       requireEmptyDirectory(context, table);
@@ -566,9 +569,9 @@ public final class TableStatements {
   }
 
   /**
-   * Returns the directory in which a new table finds existing files, if there are any. The default
-   * directory can contain files of another table, because an external table leaves its files there
-   * when it is renamed.
+   * Returns the directory that may contain existing files for a new table: its LOCATION, or its
+   * default directory if that is not empty. The default directory can contain files of another
+   * table, because an external table leaves its files there when it is renamed.
    *
    * @param location authorized location that the statement names
    * @throws NyalaException ACCESS_DENIED if files belong to a table that the user may not read and
@@ -581,7 +584,10 @@ public final class TableStatements {
         : Optional.of(editor.defaultLocation(name)).filter(context::requireDefaultLocation);
   }
 
-  /** Returns the table's parameters, extended by the tags of existing files in its directory. */
+  /**
+   * Returns the table's parameters, plus the tags of the other tables that have files in its
+   * directory.
+   */
   private static Map<String, String> withInheritedTags(
       StatementContext context,
       Optional<String> location,

@@ -17,16 +17,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Preserves tags when a statement makes values available under another name, or assigns existing
- * files to another table. The values keep the tags of their original columns. The policy store
- * finds its tags by the name of the column, so these tags must be copied to the parameters of the
- * new table. All methods return the tags that a table lacks, by column.
+ * Preserves tags (security classifications of columns) when a statement makes data available under
+ * another name, for example by renaming a table or assigning its files to another table. The data
+ * must keep the tags of the original columns. The policy store looks up tags by table and column
+ * name, so the tags must be copied to the parameters of the target table. The {@code missingTags}
+ * methods return the tags that the target still lacks, by column name.
  */
 public final class TagPreservation {
   private TagPreservation() {}
 
   /**
-   * Returns the missing tags for the rows of a table that become available under another name.
+   * Returns the tags that {@code target} lacks before the rows of {@code source} can appear under
+   * its name.
    *
    * @param targetTags tags that the parameters of the target contain
    */
@@ -42,8 +44,8 @@ public final class TagPreservation {
   }
 
   /**
-   * Returns the missing tags for a table that gets the files at a location. Considers all tables
-   * that have files there.
+   * Returns the tags that {@code target} must inherit before it uses the files at a location. The
+   * tags come from all tables that have files there.
    */
   public static Map<String, Set<String>> missingTags(
       StatementContext context, String location, TableSnapshot target) {
@@ -56,10 +58,10 @@ public final class TagPreservation {
   }
 
   /**
-   * Returns the missing tags for a table that gets the files at several locations. If source and
-   * target have the same column names in the same order, each column gets the tags of its
-   * counterpart. Otherwise it is unknown which values a column will show, so each column gets all
-   * tags of the source.
+   * Returns the tags that {@code target} must inherit before it uses the files at several
+   * locations. Each table with files there is a source. If source and target have the same column
+   * names in the same order, each column gets the tags of its counterpart. Otherwise it is unknown
+   * which values a column will show, so each column gets all tags of the source.
    *
    * @param columns columns of the table that gets the files
    */
@@ -90,8 +92,8 @@ public final class TagPreservation {
   }
 
   /**
-   * Refuses a location for a database if tables of other databases with tags have files there.
-   * Tables that are created in the database later would be stored there without another check.
+   * Refuses a location for a database if a tagged table of another database has files there. Tables
+   * that are created in the database later would be stored there without another check.
    */
   public static void requireNoTaggedTables(
       StatementContext context, String location, String database) {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Creates compiled statements for the catalog: those that return rows of text, and those that
- * return no result.
+ * Creates {@link CompiledStatement}s for DDL, SHOW and similar statements. They return either rows
+ * of strings or no result.
  */
 public final class CatalogTask {
   private CatalogTask() {}

@@ -5,8 +5,8 @@ import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableSnapshot;
 
 /**
- * Rewrites the data files of Iceberg tables. That needs a query, so the query package implements
- * it.
+ * Rewrites the data files of Iceberg tables. A rewrite runs a query, so {@code server.query}
+ * implements this interface.
  */
 @FunctionalInterface
 public interface FileRewrites {

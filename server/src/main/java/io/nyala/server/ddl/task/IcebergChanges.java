@@ -15,8 +15,9 @@ import io.nyala.storage.iceberg.IcebergSnapshot;
 import java.util.function.Consumer;
 
 /**
- * Runs changes of Iceberg tables, and reads the parts of their definitions that the metastore does
- * not have. Unlike {@link TableChanges}, it takes no lock, because each commit takes its own.
+ * Runs changes to Iceberg tables, and reads table definitions from Iceberg's metadata files. Unlike
+ * {@link TableChanges}, this class does not lock the table, because each Iceberg commit acquires
+ * its own lock.
  */
 public final class IcebergChanges {
   private final CoordinatorStorage storage;
@@ -30,7 +31,10 @@ public final class IcebergChanges {
     return new IcebergCaller(context.hdfsUser(table), context.access().queryId(), cancellation);
   }
 
-  /** Returns a statement that runs an authorized change. */
+  /**
+   * Returns a statement that applies a change to a table. The caller must have authorized the
+   * change.
+   */
   public CompiledStatement compile(
       StatementContext context, TableSnapshot table, Consumer<IcebergEdit> change) {
     return CatalogTask.cancellable(
@@ -60,7 +64,7 @@ public final class IcebergChanges {
    * Requires that the user may read all current, renamed and dropped columns without a row filter
    * or mask. Old snapshots and partitions still have the values of former columns.
    *
-   * @return the table with all those columns
+   * @return the table with a schema of all current, renamed and dropped columns
    */
   public TableSnapshot requireAllVersions(StatementContext context, TableSnapshot table) {
     TableSnapshot allVersions =

@@ -24,9 +24,10 @@ import org.slf4j.LoggerFactory;
  * Runs changes of tables with the lock that they need. Removes the table from the caches
  * afterwards, even if the change fails.
  *
- * <p>A transactional table is locked for every change, as in Hive: its writers store the whole
- * table object with their statistics, and would undo a concurrent change. The change also allocates
- * a write id, so that Hive refreshes its cached copy of the table.
+ * <p>A transactional table is locked for every change, as in Hive. The reason is that a write
+ * stores its statistics by replacing the whole table object in the metastore, which would undo a
+ * concurrent change. The change also allocates a write id, so that Hive refreshes its cached copy
+ * of the table.
  */
 public final class TableChanges {
   private static final Logger LOG = LoggerFactory.getLogger(TableChanges.class);
@@ -52,8 +53,8 @@ public final class TableChanges {
   }
 
   /**
-   * Returns a statement that changes metadata without a lock, because concurrent writes do not
-   * affect it.
+   * Returns a statement that changes metadata without a lock. Use it only for changes that cannot
+   * conflict with concurrent writes.
    */
   public CompiledStatement withoutLock(TableSnapshot table, Runnable change) {
     return CatalogTask.action(
@@ -67,9 +68,9 @@ public final class TableChanges {
   }
 
   /**
-   * Returns a statement that changes metadata. Only a transactional or an Iceberg table is locked
-   * for it. Iceberg's writers take the same lock for a commit, which the change could otherwise
-   * undo.
+   * Returns a statement that changes metadata. The table is locked only if it is a transactional or
+   * an Iceberg table. Iceberg writers take the same lock to commit. Without the lock, this change
+   * could undo a concurrent commit.
    *
    * @throws NyalaException when it runs: STALE_SNAPSHOT if the table's columns changed while the
    *     statement waited for the lock
@@ -111,8 +112,8 @@ public final class TableChanges {
   }
 
   /**
-   * Returns a statement for a change that depends on where data are stored. It excludes the changes
-   * of {@link #withExclusiveLock}, but allows concurrent writes.
+   * Returns a statement for a change that depends on where data are stored. The lock blocks changes
+   * that use {@link #withExclusiveLock}, but allows concurrent writes.
    *
    * @param change receives the table as it is when the lock is held
    */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the rows of text that SHOW and DESCRIBE return. Cells of BOOLEAN and BIGINT columns are
- * given as text, too.
+ * also passed as strings.
  */
 public final class TextRows {
   private static final int BATCH_ROWS = VectorBatch.DEFAULT_SIZE;

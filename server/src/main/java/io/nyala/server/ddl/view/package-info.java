@@ -1,6 +1,6 @@
 /**
- * Creates, changes and drops views and materialized views. The queries of views are analysed in
- * {@code server.query} before, and the rows of materialized views are computed there. Read {@link
+ * Creates, changes and drops views and materialized views. The package {@code server.query} first
+ * analyses the query of a view. It also computes the rows of materialized views. Read {@link
  * io.nyala.server.ddl.view.ViewStatements} first.
  */
 @NullMarked

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs plans on the executors through the engine's coordinator. Blocks the calling thread, which is
- * the thread of the client's operation.
+ * Runs plans on the executors through the {@link QueryCoordinator}. Blocks the calling thread,
+ * which is the thread of the client's operation.
  */
 public final class DistributedQueryRunner implements QueryRunner {
   private static final long PROGRESS_INTERVAL_MILLIS = 500;
@@ -157,7 +157,8 @@ public final class DistributedQueryRunner implements QueryRunner {
     try {
       execution.done().get(RELEASE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return; // the engine continues the release in the background
+      // The QueryCoordinator continues the release in the background.
+      return;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -17,8 +17,8 @@ public final class RedactedErrors {
   private static final Logger LOG = LoggerFactory.getLogger(RedactedErrors.class);
 
   /**
-   * Error codes of file readers, and of the metastore while files are searched for. A running plan
-   * returns NOT_SUPPORTED only from a file reader.
+   * Error codes that occur while files are listed or read. NOT_SUPPORTED is included because, while
+   * a plan runs, only file readers raise it.
    */
   private static final Set<ErrorCode> FILE_ERROR_CODES =
       EnumSet.of(
@@ -36,8 +36,8 @@ public final class RedactedErrors {
 
   /**
    * Returns the error that the user sees if a statement cannot be planned because the partitions of
-   * a table cannot be loaded. If the statement reads a table that the user does not see completely,
-   * for example below a view, the error names no table.
+   * a table cannot be loaded. If access to any table of the statement is restricted, for example
+   * because it is read through a view, the error omits the table name.
    */
   public static NyalaException redactPlanningError(
       GrantedAccess access, String queryId, NyalaException failure) {

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether the caller of a request may read or change policies, and audits the decision.
- * Every user with a Kerberos ticket can cause refusals. Only a few refusals per second therefore
- * get their own audit record. Further refusals are only counted, as refused logins are.
- * Thread-safe.
+ * Every user with a Kerberos ticket can cause refusals. To protect the audit log, only a few
+ * refusals per user and second get their own record. Further refusals are counted, and the next
+ * record contains the count. Thread-safe.
  */
 public final class CallerAuthorization {
   /**
-   * Resource type in audit records: a policy, role, service or zone, or an address of the REST
-   * interface.
+   * Resource type in the audit records of this class. The resource is a policy, role, service,
+   * security zone or REST path.
    */
   private static final String AUDIT_RESOURCE_TYPE = "@policyadmin";
 
@@ -41,10 +41,10 @@ public final class CallerAuthorization {
   private final RefusalLimit refusals;
 
   /**
-   * @param downloaders user names and full principals
-   * @param engines full principals of the services that send requests on behalf of their users.
-   *     Short names are not accepted, because an executor may have the same short name as a
-   *     coordinator.
+   * @param downloaders user names and full Kerberos principals that may download policies
+   * @param engines full Kerberos principals of the query engines (coordinators) that send requests
+   *     on behalf of their users. Short names are not accepted, because an executor may have the
+   *     same short name as a coordinator.
    */
   public CallerAuthorization(
       Set<String> administrators,
@@ -71,7 +71,7 @@ public final class CallerAuthorization {
     return administrators.contains(user(request));
   }
 
-  /** Checks that the caller is an administrator, for reads. Returns the caller's name. */
+  /** Authorizes a read that only administrators may make. Returns the caller's name. */
   public String requireReader(HttpServletRequest request) {
     return requireReader(request, user -> false);
   }
@@ -105,8 +105,8 @@ public final class CallerAuthorization {
   }
 
   /**
-   * Checks that the caller is an administrator, for a change. The change is audited before it
-   * happens. Returns the caller's name.
+   * Authorizes a change that only administrators may make. The change is audited before it happens.
+   * Returns the caller's name.
    *
    * @param action the change, for example {@code policy-update}
    * @param resource null if the request specifies no resource
@@ -138,8 +138,9 @@ public final class CallerAuthorization {
 
   /**
    * Checks that a user may change privileges or roles, and returns the name of that user. If the
-   * caller is a query engine, this is the user on whose behalf it acts. Otherwise it is the caller,
-   * who must be an administrator. The change is audited before it happens.
+   * caller is a query engine (a coordinator), the checked user is the one on whose behalf the
+   * engine acts. Otherwise the checked user is the caller, who must be an administrator. The change
+   * is audited before it happens.
    *
    * @param requestedGrantor the grantor that the request specifies; ignored unless the caller is a
    *     query engine
