@@ -98,10 +98,10 @@ final class TransactionalDefinitionTest {
       quoteCharacter = '"',
       textBlock =
           """
-          set location 'file:/nowhere' | not its writes
-          partition (k = 2) set location 'file:/nowhere' | not its writes
+          set location 'file:/nowhere' | not written by its transactions
+          partition (k = 2) set location 'file:/nowhere' | not written by its transactions
           add partition (k = 9) location 'file:/nowhere' | cannot have a LOCATION
-          clustered by (a) into 2 buckets | contain their buckets
+          clustered by (a) into 2 buckets | part of each stored row id
           set tblproperties ('EXTERNAL'='TRUE') | because the table is transactional
           set tblproperties ('Transactional'='false') | because the table is transactional
           partition (k = 2) update statistics for column a set ('numNulls'='0') | use ANALYZE TABLE

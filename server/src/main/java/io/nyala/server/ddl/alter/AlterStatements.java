@@ -68,12 +68,17 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** ALTER TABLE and ALTER VIEW, with one entry for each change, and the entry of TRUNCATE TABLE. */
+/**
+ * Registers ALTER TABLE, ALTER VIEW and TRUNCATE TABLE in the {@link StatementTable}. Each form of
+ * ALTER has its own entry.
+ */
 public final class AlterStatements {
   private static final String LOCATION_REFUSAL_REASON =
-      "the files of another directory are not its writes. Add rows with LOAD DATA or INSERT";
+      "files in another directory were not written by its transactions."
+          + " Add rows with LOAD DATA or INSERT";
   private static final String BUCKET_REFUSAL_REASON =
-      "the keys of its rows contain their buckets. Create another table and copy the rows";
+      "the bucket number is part of each stored row id."
+          + " Create a table with the new buckets and copy the rows";
 
   private final TableEditor editor;
   private final TableChanges changes;
@@ -133,7 +138,8 @@ public final class AlterStatements {
     table
         .section(ROWS)
         .on(TruncateTable.class, "TRUNCATE TABLE [FORCE]", "truncate table u force")
-        .handlerRequires(SELECT, ColumnObject.class) // for a partition of an Iceberg table
+        // SELECT is needed only to truncate a partition of an Iceberg table.
+        .handlerRequires(SELECT, ColumnObject.class)
         .supportsImpersonation()
         .onTable(UPDATE, TruncateTable::table)
         .requiresUnrestricted()
@@ -387,7 +393,7 @@ public final class AlterStatements {
             "ALTER TABLE … EXCHANGE PARTITION",
             "alter table t exchange partition (p = 'z') with table t2")
         .needsOnlyAlter()
-        // refused under impersonation: the metastore moves the files, with its own rights
+        // Impersonation is unsupported: the metastore moves the files as its own user.
         .handlerRequires(UPDATE, TableObject.class)
         .handlerRequires(SELECT, ColumnObject.class)
         .handle(moves::exchange);
