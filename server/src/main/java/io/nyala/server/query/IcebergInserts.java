@@ -88,7 +88,7 @@ final class IcebergInserts {
    * @throws NyalaException NOT_SUPPORTED if the statement writes both Iceberg tables and other
    *     targets
    */
-  static boolean areTargets(List<WriteSource> sources) {
+  static boolean writesIcebergTables(List<WriteSource> sources) {
     long count =
         sources.stream()
             .filter(source -> target(source).filter(TableSnapshot::isIceberg).isPresent())

@@ -123,11 +123,13 @@ final class InsertRunner {
    * @return number of rows written
    */
   long write(List<PlannedWrite> writes, CancellationToken cancellation, CommitPoint commit) {
-    StagedWrite open = begin(writes, cancellation);
+    StagedWrite stagedWrite = begin(writes, cancellation);
     try {
-      List<Staged> staged = new ArrayList<>();
+      List<StagedRows> staged = new ArrayList<>();
       for (int i = 0; i < writes.size(); i++) {
-        staged.add(stage(writes.get(i), open.stagingLocation(i), open.keys(i), cancellation));
+        staged.add(
+            stage(
+                writes.get(i), stagedWrite.stagingLocation(i), stagedWrite.keys(i), cancellation));
       }
       cancellation.check();
       for (int i = 0; i < writes.size(); i++) {
@@ -136,7 +138,7 @@ final class InsertRunner {
       commit.pass();
       writes.forEach(this::inheritTags);
       List<WriteTransaction.Result> results =
-          open.commit(staged.stream().map(Staged::output).toList());
+          stagedWrite.commit(staged.stream().map(StagedRows::output).toList());
       long rows = 0;
       for (int i = 0; i < results.size(); i++) {
         report(writes.get(i).target(), results.get(i), writes.get(i).request().listener());
@@ -145,7 +147,7 @@ final class InsertRunner {
       return rows;
     } finally {
       // After a successful commit, abort() does nothing.
-      open.abort();
+      stagedWrite.abort();
       writes.forEach(write -> catalog.invalidate(write.target().table()));
     }
   }
@@ -240,9 +242,9 @@ final class InsertRunner {
    *
    * @param access the rights that were needed to read them
    */
-  private record Staged(WriteTransaction.Output output, GrantedAccess access) {}
+  private record StagedRows(WriteTransaction.Output output, GrantedAccess access) {}
 
-  private Staged stage(
+  private StagedRows stage(
       PlannedWrite write,
       String staging,
       Optional<KeyedWrite> keys,
@@ -251,14 +253,15 @@ final class InsertRunner {
     WriteTarget target = write.target();
     // The limits on dynamic partitions apply to new partitions. UPDATE and DELETE only write to
     // existing partitions, so these are exempt.
-    int exempt = target.changesRows() ? request.snapshot().partitions(target.table()).size() : 0;
+    int exemptPartitions =
+        target.changesRows() ? request.snapshot().partitions(target.table()).size() : 0;
     WriteSpec spec =
         target.spec(
             staging,
             request.settings(),
             decision(request, target.table().name(), staging),
             keys,
-            exempt);
+            exemptPartitions);
     PlannedQuery planned =
         plans.write(request.analysis(), spec, request.context(), request.settings(), cancellation);
     GrantedAccess access = QueryDriver.access(request.analysis(), planned);
@@ -266,8 +269,8 @@ final class InsertRunner {
     ReadPlan read = plans.splits(planned, request.snapshot(), hidden, cancellation);
     ReadSummary.log(planned, hidden, read, request.listener());
     SinkReport report = run(planned, read, request, cancellation);
-    requireFewPartitions(report.files(), exempt, request.settings());
-    return new Staged(
+    requireWithinPartitionLimit(report.files(), exemptPartitions, request.settings());
+    return new StagedRows(
         new WriteTransaction.Output(
             report, spec.staticPartition(), target.mode() == WriteTarget.Mode.OVERWRITE_ALL),
         access);
@@ -339,9 +342,10 @@ final class InsertRunner {
         : 0;
   }
 
-  private static void requireFewPartitions(
-      List<WrittenFile> files, int exempt, SessionSettings settings) {
-    long partitions = files.stream().map(WrittenFile::partitionName).distinct().count() - exempt;
+  private static void requireWithinPartitionLimit(
+      List<WrittenFile> files, int exemptPartitions, SessionSettings settings) {
+    long partitions =
+        files.stream().map(WrittenFile::partitionName).distinct().count() - exemptPartitions;
     int limit = settings.integer(SessionSetting.MAX_DYNAMIC_PARTITIONS);
     if (partitions > limit) {
       throw new NyalaException(

@@ -115,7 +115,9 @@ final class PlanCache {
     QueryConstants constants = run.constants();
     Optional<GrantedAccess> access =
         entry.access().forNewRun(run.accessControl(), run.access(), constants.startTime());
-    if (access.isEmpty() || !unchanged.test(entry.tableStates()) || !hasCurrentFiles(entry, run)) {
+    if (access.isEmpty()
+        || !unchanged.test(entry.tableStates())
+        || !areBucketsAndViewsStillValid(entry, run)) {
       remove(key);
       return Optional.empty();
     }
@@ -132,7 +134,7 @@ final class PlanCache {
    * Returns whether the plan's bucket pruning and materialized views are still valid. Files may
    * have changed without any change in the catalog.
    */
-  private static boolean hasCurrentFiles(Entry entry, PlannerContext run) {
+  private static boolean areBucketsAndViewsStillValid(Entry entry, PlannerContext run) {
     return entry.planned().isStillBucketed(run.catalog())
         && entry.planned().views().stream()
             .allMatch(

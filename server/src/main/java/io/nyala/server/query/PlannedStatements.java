@@ -281,7 +281,7 @@ final class PlannedStatements {
               context.session(),
               scope.listener()));
     }
-    if (!IcebergInserts.areTargets(requests)) {
+    if (!IcebergInserts.writesIcebergTables(requests)) {
       return TableWrites.insert(insertRunner, requests, () -> {});
     }
     return inserts.get(0) instanceof RowChange change
@@ -311,9 +311,9 @@ final class PlannedStatements {
     if (!(write instanceof Statement.InsertDirectory directory)) {
       return write;
     }
-    String place = context.locations().normalize(directory.path());
-    context.requireLocationAccess(AccessAction.WRITE, place);
-    return directory.withPath(place);
+    String location = context.locations().normalize(directory.path());
+    context.requireLocationAccess(AccessAction.WRITE, location);
+    return directory.withPath(location);
   }
 
   private CompiledStatement load(StatementScope scope, Statement.LoadData statement) {

@@ -161,7 +161,7 @@ public final class QueryDriver implements StatementExecutor {
     String database = session.currentDatabase();
     Map<String, String> settings = session.settings().changed();
     QuerySnapshot snapshot = openSnapshot(session);
-    AtomicReference<QuerySnapshot> last = new AtomicReference<>(snapshot);
+    AtomicReference<QuerySnapshot> latestSnapshot = new AtomicReference<>(snapshot);
     AtomicInteger replans = new AtomicInteger();
     CompiledStatement statement;
     try {
@@ -169,11 +169,11 @@ public final class QueryDriver implements StatementExecutor {
           ReplannedStatement.compile(
               () -> compile(text, newScope(session, queryId, text, snapshot, listener)),
               () -> {
-                last.get().invalidate();
-                last.get().end();
+                latestSnapshot.get().invalidate();
+                latestSnapshot.get().end();
                 int number = replans.incrementAndGet();
-                QuerySnapshot present = openSnapshot(session);
-                last.set(present);
+                QuerySnapshot newSnapshot = openSnapshot(session);
+                latestSnapshot.set(newSnapshot);
                 return session.currentDatabase().equals(database)
                         && session.settings().changed().equals(settings)
                     ? Optional.of(
@@ -183,16 +183,16 @@ public final class QueryDriver implements StatementExecutor {
                                 session,
                                 queryId + REPLAN_SUFFIX + (number > 1 ? number : ""),
                                 text,
-                                present,
+                                newSnapshot,
                                 listener)))
                     : Optional.empty();
               });
     } catch (RuntimeException e) {
-      last.get().end();
+      latestSnapshot.get().end();
       throw e;
     }
     return new RedactedErrorsStatement(
-        new SnapshotStatement(statement, () -> last.get().end()),
+        new SnapshotStatement(statement, () -> latestSnapshot.get().end()),
         error ->
             planner.redactedError(
                 error,
@@ -237,10 +237,19 @@ public final class QueryDriver implements StatementExecutor {
    * @return the SQL text, with the row filters and masks of the policies inserted
    * @throws NyalaException the errors of {@link #compile}
    */
-  public String compileWithPolicies(AccessControl others, StatementSession session, String text) {
+  public String compileWithPolicies(
+      AccessControl trialPolicies, StatementSession session, String text) {
     QueryDriver driver =
         new QueryDriver(
-            planner, storage, others, catalogStatements, functions, runner, 0, clock, random);
+            planner,
+            storage,
+            trialPolicies,
+            catalogStatements,
+            functions,
+            runner,
+            0,
+            clock,
+            random);
     String queryId = "trial-" + session.sessionId();
     StatementScope scope =
         driver.newScope(session, queryId, text, openSnapshot(session), ExecutionListener.NONE);
@@ -257,10 +266,10 @@ public final class QueryDriver implements StatementExecutor {
       return statements.compile(scope, planner.parse(text));
     }
     PlanCache.Key key = planKey(text, session, scope.snapshot());
-    Optional<CompiledStatement> known =
+    Optional<CompiledStatement> cachedStatement =
         session.hasOwnNames() ? Optional.empty() : findCachedStatement(key, scope);
-    if (known.isPresent()) {
-      return known.get();
+    if (cachedStatement.isPresent()) {
+      return cachedStatement.get();
     }
     SessionSettings settings = session.settings();
     Statement statement =
@@ -345,8 +354,9 @@ public final class QueryDriver implements StatementExecutor {
         && !session.hasOwnNames()
         // Cache the plan only if no SET or USE has run since the key was computed.
         && key.get().equals(planKey(key.get().text(), session, scope.snapshot()))) {
-      GrantedAccess kept = access.detachedCopy(accessControl);
-      PlanCache.Entry entry = new PlanCache.Entry(schema, planned, kept, scope.snapshot().states());
+      GrantedAccess detachedAccess = access.detachedCopy(accessControl);
+      PlanCache.Entry entry =
+          new PlanCache.Entry(schema, planned, detachedAccess, scope.snapshot().states());
       planCache.put(key.get(), entry);
       templates.learn(key.get(), query.query(), entry);
     }

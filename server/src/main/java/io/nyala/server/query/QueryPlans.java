@@ -136,28 +136,28 @@ final class QueryPlans {
   /**
    * Determines the splits for some of the partitions that the plan would read.
    *
-   * @param wanted selects these partitions
+   * @param partitionFilter selects these partitions
    */
   ReadPlan splits(
       PlannedQuery planned,
       QuerySnapshot snapshot,
-      Predicate<PartitionSnapshot> wanted,
+      Predicate<PartitionSnapshot> partitionFilter,
       CancellationToken cancellation) {
-    return cancellation.runInterruptibly(() -> splits(planned, snapshot, wanted));
+    return cancellation.runInterruptibly(() -> splits(planned, snapshot, partitionFilter));
   }
 
   private ReadPlan splits(
-      PlannedQuery planned, QuerySnapshot snapshot, Predicate<PartitionSnapshot> wanted) {
+      PlannedQuery planned, QuerySnapshot snapshot, Predicate<PartitionSnapshot> partitionFilter) {
     Map<Integer, List<Split>> splits = new HashMap<>();
     Map<Integer, SplitPlanner.Plan> scans = new HashMap<>();
     for (PlannedScan scan : planned.scans()) {
       SplitPlanner.Plan plan =
           scan.table().isIceberg()
-              ? splitPlanner.plan(snapshot, scan.table(), specification(planned, scan.nodeId()))
+              ? splitPlanner.plan(snapshot, scan.table(), findScanSpec(planned, scan.nodeId()))
               : splitPlanner.plan(
                   snapshot,
                   scan.table(),
-                  scan.partitions().stream().filter(wanted).toList(),
+                  scan.partitions().stream().filter(partitionFilter).toList(),
                   scan.buckets().map(QueryPlans::toBitSet),
                   scan.rowIds());
       splits.put(scan.nodeId(), plan.splits());
@@ -170,7 +170,7 @@ final class QueryPlans {
    * Returns the specification of a table scan. It is taken from the plan node, because only the
    * node contains the constants of the current run.
    */
-  private static ScanSpec specification(PlannedQuery planned, int nodeId) {
+  private static ScanSpec findScanSpec(PlannedQuery planned, int nodeId) {
     Deque<PlanNode> nodes = new ArrayDeque<>();
     planned.plan().fragments().forEach(fragment -> nodes.add(fragment.root()));
     while (true) {
@@ -213,7 +213,7 @@ final class QueryPlans {
             scan ->
                 scan.table().name().equals(table.name())
                     && scan.table().snapshotId() == table.snapshotId())
-        .map(scan -> specification(planned, scan.nodeId()))
+        .map(scan -> findScanSpec(planned, scan.nodeId()))
         .toList();
   }
 }

@@ -43,12 +43,12 @@ final class TableWrites {
    * Returns a statement that writes to existing tables or to directories.
    *
    * @param requests one for each INSERT of the statement, or one for UPDATE, DELETE or MERGE
-   * @param committed runs after the commit
+   * @param afterCommit runs after the commit
    */
   static CompiledStatement insert(
-      InsertRunner writing, List<WriteSource> requests, Runnable committed) {
+      InsertRunner runner, List<WriteSource> requests, Runnable afterCommit) {
     return statement(
-        writing.rights(requests),
+        runner.rights(requests),
         (cancellation, commit) -> {
           List<InsertRunner.PlannedWrite> writes = new ArrayList<>();
           for (WriteSource request : requests) {
@@ -65,8 +65,8 @@ final class TableWrites {
               writes.add(new InsertRunner.PlannedWrite(target(insert), request));
             }
           }
-          long rows = writes.isEmpty() ? 0 : writing.write(writes, cancellation, commit);
-          committed.run();
+          long rows = writes.isEmpty() ? 0 : runner.write(writes, cancellation, commit);
+          afterCommit.run();
           return rows;
         });
   }
@@ -112,10 +112,10 @@ final class TableWrites {
   }
 
   private static boolean partitionExists(InsertInto insert, WriteSource request) {
-    List<Literal> wanted = insert.staticPartition();
+    List<Literal> staticValues = insert.staticPartition();
     return request.snapshot().partitions(insert.table()).stream()
         .map(PartitionSnapshot::values)
-        .anyMatch(values -> values.size() == wanted.size() && values.equals(wanted));
+        .anyMatch(values -> values.size() == staticValues.size() && values.equals(staticValues));
   }
 
   /** Creates and drops the table that receives the rows of a query. */
@@ -144,19 +144,19 @@ final class TableWrites {
    * Compiles CREATE TABLE AS.
    *
    * @param undo drops the table with the rights of the user
-   * @param complete runs after the rows were written
+   * @param afterWrite runs after the rows were written
    */
   static CompiledStatement createTable(
-      InsertRunner writing,
+      InsertRunner runner,
       Catalog catalog,
       CatalogEditor editor,
       TableCreationRollback undo,
       NewTable created,
       boolean ifNotExists,
-      Runnable complete,
+      Runnable afterWrite,
       WriteSource request) {
     return create(
-        writing,
+        runner,
         catalog,
         new Creation() {
           @Override
@@ -176,7 +176,7 @@ final class TableWrites {
 
           @Override
           public void onRowsWritten(CancellationToken cancellation) {
-            complete.run();
+            afterWrite.run();
           }
         },
         request);
@@ -213,19 +213,19 @@ final class TableWrites {
    * drops the table.
    */
   static CompiledStatement create(
-      InsertRunner writing, Catalog catalog, Creation creation, WriteSource request) {
+      InsertRunner runner, Catalog catalog, Creation creation, WriteSource request) {
     return statement(
-        writing.rights(List.of(request)),
+        runner.rights(List.of(request)),
         (cancellation, commit) -> {
           if (!cancellation.runUndoableChange(creation::create)) {
             return 0;
           }
           boolean written = false;
           try {
-            TableSnapshot table = find(catalog, creation.name());
+            TableSnapshot table = loadCreatedTable(catalog, creation.name());
             boolean overwrite = hasFiles(catalog, table, request.snapshot().hdfsUser(table.name()));
             long rows =
-                writing.write(
+                runner.write(
                     new WriteTarget(table, Mode.ofInsert(overwrite)),
                     request,
                     cancellation,
@@ -257,7 +257,7 @@ final class TableWrites {
         .isEmpty();
   }
 
-  private static TableSnapshot find(Catalog catalog, TableName name) {
+  private static TableSnapshot loadCreatedTable(Catalog catalog, TableName name) {
     return catalog
         .openSnapshot()
         .table(name)

@@ -73,22 +73,22 @@ public final class TableChangeEntry<C extends TableChange>
   }
 
   /** Sets the handler for Iceberg tables. Without one, the change is refused for them. */
-  public TableChangeEntry<C> onIceberg(IcebergHandler<C> compiling) {
+  public TableChangeEntry<C> onIceberg(IcebergHandler<C> changeHandler) {
     return onIcebergInScope(
-        (scope, table, change) -> compiling.compile(scope.context(), table, change));
+        (scope, table, change) -> changeHandler.compile(scope.context(), table, change));
   }
 
   /**
    * Sets a handler for Iceberg tables that runs a query and needs the full {@link StatementScope}.
    */
-  public TableChangeEntry<C> onIcebergInScope(ScopedTableHandler<C> compiling) {
-    icebergHandler = compiling;
+  public TableChangeEntry<C> onIcebergInScope(ScopedTableHandler<C> changeHandler) {
+    icebergHandler = changeHandler;
     return this;
   }
 
   /** Adds the entry of a change that is refused for all tables except Iceberg tables. */
-  public void handleOnlyIceberg(IcebergHandler<C> compiling) {
-    onIceberg(compiling)
+  public void handleOnlyIceberg(IcebergHandler<C> changeHandler) {
+    onIceberg(changeHandler)
         .handle(
             (context, table, partition, change) -> {
               throw new NyalaException(
@@ -101,8 +101,8 @@ public final class TableChangeEntry<C extends TableChange>
   }
 
   /** Sets the handler and adds the entry to the {@link StatementTable}. */
-  public void handle(TableChangeHandler<C> compiling) {
-    handler = compiling;
+  public void handle(TableChangeHandler<C> changeHandler) {
+    handler = changeHandler;
     if (!alterSuffices) {
       var unused = handlerRequires(AccessAction.SELECT, ColumnObject.class);
     }

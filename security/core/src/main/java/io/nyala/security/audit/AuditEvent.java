@@ -36,23 +36,23 @@ record AuditEvent(String service, String host, StatementText statementRecording)
     json.writeStartObject();
     json.writeNumberField("repoType", HIVE_SERVICE_DEFINITION_ID);
     json.writeStringField("repo", service);
-    writeText(json, "reqUser", entry.requester().user());
+    writeTruncatedField(json, "reqUser", entry.requester().user());
     json.writeStringField("evtTime", formatTime(entry.timeMillis()));
     json.writeStringField("access", entry.access().action().toUpperCase(Locale.ROOT));
-    writeText(json, "resource", resource(entry));
+    writeTruncatedField(json, "resource", resource(entry));
     json.writeStringField("resType", entry.access().resourceType());
     json.writeStringField("action", entry.access().action());
     json.writeNumberField("result", entry.outcome().allowed() ? 1 : 0);
     json.writeStringField("agent", "nyala");
     json.writeNumberField("policy", entry.outcome().policyId());
-    writeText(json, "reason", entry.outcome().reason());
+    writeTruncatedField(json, "reason", entry.outcome().reason());
     json.writeStringField("enforcer", "ranger-acl");
     json.writeStringField("sess", entry.requester().sessionId());
     json.writeStringField("cliType", "HIVESERVER2");
     json.writeStringField("cliIP", entry.requester().clientAddress());
     String statement = statementRecording.of(entry.statement());
     if (!statement.isEmpty()) {
-      writeText(json, "reqData", statement);
+      writeTruncatedField(json, "reqData", statement);
     }
     json.writeStringField("agentHost", host);
     json.writeStringField("logType", "RangerAudit");
@@ -67,9 +67,9 @@ record AuditEvent(String service, String host, StatementText statementRecording)
 
   /** Writes the members that Ranger's events do not have. */
   private static void writeExtraFields(JsonGenerator json, AuditRecord entry) throws IOException {
-    writeText(json, "principal", entry.requester().principal());
+    writeTruncatedField(json, "principal", entry.requester().principal());
     if (!entry.requester().realUser().isEmpty()) {
-      writeText(json, "realUser", entry.requester().realUser());
+      writeTruncatedField(json, "realUser", entry.requester().realUser());
     }
     json.writeStringField("queryId", entry.requester().queryId());
     json.writeNumberField("roleVersion", entry.outcome().roleVersion());
@@ -91,7 +91,8 @@ record AuditEvent(String service, String host, StatementText statementRecording)
         : entry.access().resource() + "/" + String.join(",", entry.access().columns());
   }
 
-  private static void writeText(JsonGenerator json, String name, String value) throws IOException {
+  private static void writeTruncatedField(JsonGenerator json, String name, String value)
+      throws IOException {
     json.writeStringField(
         name,
         value.length() <= MAX_TEXT_LENGTH ? value : value.substring(0, MAX_TEXT_LENGTH) + "...");

@@ -53,7 +53,7 @@ public final class LoginAudit {
     String shortened =
         reason.length() <= MAX_REASON_LENGTH ? reason : reason.substring(0, MAX_REASON_LENGTH);
     if (!audit.offer(createRecord("", "", "", address, "", false, shortened, count))) {
-      refusals.returnUnrecorded(UNKNOWN_USER, count);
+      refusals.addBackUnrecorded(UNKNOWN_USER, count);
     }
   }
 

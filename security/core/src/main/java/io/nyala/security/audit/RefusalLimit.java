@@ -61,7 +61,7 @@ public final class RefusalLimit {
   }
 
   /** Adds refusals back to the unrecorded count after their record could not be written. */
-  public synchronized void returnUnrecorded(String userName, long count) {
+  public synchronized void addBackUnrecorded(String userName, long count) {
     counts.computeIfAbsent(userName, name -> new RefusalCount()).unrecorded += count;
   }
 }

@@ -137,11 +137,11 @@ final class StatementEvaluations implements AutoCloseable {
       reason = "The statement cannot be compiled. See the coordinator's log";
     }
     Set<Decision> decisions = new LinkedHashSet<>();
-    auditRecords.forEach(each -> decisions.add(decision(each)));
+    auditRecords.forEach(each -> decisions.add(toDecision(each)));
     return new Answer(allowed, reason, statement, List.copyOf(decisions));
   }
 
-  private static Decision decision(AuditRecord entry) {
+  private static Decision toDecision(AuditRecord entry) {
     return new Decision(
         entry.access().action(),
         entry.access().resource(),

@@ -113,25 +113,25 @@ final class IcebergStatements {
   }
 
   private void addSnapshotChanges(Section tables) {
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             Rollback.class,
             "ALTER TABLE … EXECUTE ROLLBACK",
             "alter table ice execute rollback(1)"),
         IcebergStatements::rollBack);
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             SetCurrentSnapshot.class,
             "ALTER TABLE … EXECUTE SET_CURRENT_SNAPSHOT",
             "alter table ice execute set_current_snapshot(1)"),
         (context, set) -> edit -> edit.snapshots().setCurrent(toVersion(context, set.snapshot())));
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             FastForward.class,
             "ALTER TABLE … EXECUTE FAST-FORWARD",
             "alter table ice execute fast-forward 'b'"),
         (context, move) -> edit -> edit.snapshots().fastForward(move.branch(), move.target()));
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             CherryPick.class,
             "ALTER TABLE … EXECUTE CHERRY-PICK",
@@ -140,19 +140,19 @@ final class IcebergStatements {
   }
 
   private void addMaintenance(Section tables) {
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             ExpireSnapshots.class,
             "ALTER TABLE … EXECUTE EXPIRE_SNAPSHOTS",
             "alter table ice execute expire_snapshots retain last 5"),
         (context, expire) -> edit -> expire(context, expire.expiry(), edit.cleanup()));
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             DeleteOrphanFiles.class,
             "ALTER TABLE … EXECUTE DELETE ORPHAN-FILES",
             "alter table ice execute delete orphan-files"),
         this::deleteOrphans);
-    handleAsWrite(
+    handleWithUpdateRight(
         tables.change(
             RewriteManifests.class,
             "ALTER TABLE … EXECUTE REWRITE_MANIFESTS",
@@ -175,7 +175,7 @@ final class IcebergStatements {
   }
 
   /** Registers a handler like {@link #handle}, and also requires the UPDATE right on the table. */
-  private <C extends TableChange> void handleAsWrite(
+  private <C extends TableChange> void handleWithUpdateRight(
       TableChangeEntry<C> entry, BiFunction<StatementContext, C, Consumer<IcebergEdit>> compiler) {
     entry
         .supportsImpersonation()

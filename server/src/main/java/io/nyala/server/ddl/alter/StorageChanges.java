@@ -48,14 +48,15 @@ import org.jspecify.annotations.Nullable;
  * their own format.
  */
 final class StorageChanges {
-  private final CoordinatorStorage services;
+  private final CoordinatorStorage coordinatorStorage;
   private final TableEditor editor;
   private final TableChanges changes;
   private final PartitionSpecs partitionSpecs;
 
-  StorageChanges(CoordinatorStorage services, TableChanges changes, PartitionSpecs partitionSpecs) {
-    this.services = services;
-    this.editor = services.tableEditor();
+  StorageChanges(
+      CoordinatorStorage coordinatorStorage, TableChanges changes, PartitionSpecs partitionSpecs) {
+    this.coordinatorStorage = coordinatorStorage;
+    this.editor = coordinatorStorage.tableEditor();
     this.changes = changes;
     this.partitionSpecs = partitionSpecs;
   }
@@ -319,8 +320,8 @@ final class StorageChanges {
   }
 
   private boolean isEmpty(TableSnapshot table, String hdfsUser) {
-    services.catalog().invalidate(table);
-    var snapshot = services.catalog().openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
+    coordinatorStorage.catalog().invalidate(table);
+    var snapshot = coordinatorStorage.catalog().openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
     return snapshot.files(table, snapshot.partitions(table)).stream().allMatch(List::isEmpty);
   }
 }

@@ -119,7 +119,7 @@ final class ConstraintText {
   }
 
   private String formatStatement(String tableName, Constraint constraint) {
-    String what =
+    String clause =
         switch (constraint.kind()) {
           case PRIMARY_KEY ->
               addConstraintClause(
@@ -145,16 +145,16 @@ final class ConstraintText {
         };
     return "ALTER TABLE "
         + tableName
-        + what
+        + clause
         + (constraint.enabled() ? " ENABLE" : " DISABLE")
         + (constraint.rely() ? " NOVALIDATE RELY;" : " NOVALIDATE NORELY;");
   }
 
-  private static String addConstraintClause(Constraint constraint, String what) {
-    return " ADD CONSTRAINT " + CreateTableText.quoteName(constraint.name()) + " " + what;
+  private static String addConstraintClause(Constraint constraint, String clause) {
+    return " ADD CONSTRAINT " + CreateTableText.quoteName(constraint.name()) + " " + clause;
   }
 
-  private String changeColumnClause(Constraint constraint, String what) {
+  private String changeColumnClause(Constraint constraint, String clause) {
     String column = constraint.columns().get(0);
     String type =
         table.columns().stream()
@@ -172,7 +172,7 @@ final class ConstraintText {
         + " CONSTRAINT "
         + CreateTableText.quoteName(constraint.name())
         + " "
-        + what;
+        + clause;
   }
 
   private static String quoteName(TableName name) {

@@ -37,14 +37,14 @@ final class CreateTableText {
   /**
    * Returns the lines of the CREATE TABLE or CREATE VIEW statement.
    *
-   * @param written the table name as the user wrote it; the output includes the database only if
-   *     this name includes it
+   * @param writtenName the table name as the user wrote it; the output includes the database only
+   *     if this name includes it
    * @param skew the SKEWED BY clause to print; empty if the table has none or the user may not see
    *     its values
    */
-  static List<String> of(TableSnapshot table, QualifiedName written, NewTable.Skew skew) {
+  static List<String> of(TableSnapshot table, QualifiedName writtenName, NewTable.Skew skew) {
     CreateTableText text = new CreateTableText();
-    String name = formatName(written);
+    String name = formatName(writtenName);
     if (table.isView()) {
       text.lines.add("CREATE VIEW " + name + " AS " + table.viewText().orElse(""));
     } else {
@@ -54,9 +54,9 @@ final class CreateTableText {
   }
 
   /** Returns the name of a table in back quotes, with its database if the user wrote one. */
-  static String formatName(QualifiedName written) {
-    return (written.database().map(database -> quoteName(database) + ".").orElse("")
-            + quoteName(written.table()))
+  static String formatName(QualifiedName writtenName) {
+    return (writtenName.database().map(database -> quoteName(database) + ".").orElse("")
+            + quoteName(writtenName.table()))
         .toLowerCase(Locale.ROOT);
   }
 
@@ -78,13 +78,13 @@ final class CreateTableText {
       appendSkew(skew);
     }
     lines.add("ROW FORMAT SERDE ");
-    boolean properties =
+    boolean hasSerdeProperties =
         table.storage().serdeProperties().size() > 1
             || !"1"
                 .equals(
                     table.storage().serdeProperties().getOrDefault("serialization.format", "1"));
     lines.add("  " + quote(table.storage().serdeLibrary()) + " ");
-    if (properties) {
+    if (hasSerdeProperties) {
       lines.add("WITH SERDEPROPERTIES ( ");
       Map<String, String> shown = new TreeMap<>(table.storage().serdeProperties());
       if ("1".equals(shown.get("serialization.format"))) {
@@ -179,11 +179,15 @@ final class CreateTableText {
   }
 
   private void appendProperties(Map<String, String> pairs, String end) {
-    int left = pairs.size();
+    int remaining = pairs.size();
     for (Map.Entry<String, String> pair : pairs.entrySet()) {
-      left--;
+      remaining--;
       lines.add(
-          "  " + quote(pair.getKey()) + "=" + quote(pair.getValue()) + (left > 0 ? ", " : end));
+          "  "
+              + quote(pair.getKey())
+              + "="
+              + quote(pair.getValue())
+              + (remaining > 0 ? ", " : end));
     }
   }
 

@@ -157,7 +157,7 @@ final class IcebergInspection {
     }
     IcebergSnapshot state = tables.readState(context, table);
     long limit = statement.limit() < 0 ? Long.MAX_VALUE : statement.limit();
-    boolean decodes = context.session().settings().flag(SessionSetting.DECODED_PARTITIONS);
+    boolean decodesNames = context.session().settings().flag(SessionSetting.DECODED_PARTITIONS);
     return CatalogTask.rows(
         TextRows.schema("partition"),
         rows -> {
@@ -171,7 +171,8 @@ final class IcebergInspection {
               .limit(limit)
               .forEach(
                   name ->
-                      rows.add(decodes ? URLDecoder.decode(name, StandardCharsets.UTF_8) : name));
+                      rows.add(
+                          decodesNames ? URLDecoder.decode(name, StandardCharsets.UTF_8) : name));
         });
   }
 }

@@ -238,7 +238,7 @@ public final class CallerAuthorization {
         resource.substring(0, Math.min(resource.length(), MAX_REFUSED_RESOURCE_LENGTH));
     if (count > 0
         && !audit.offer(createAuditRecord(request, user, action, shortened, allowReason, count))) {
-      refusals.returnUnrecorded(user, count);
+      refusals.addBackUnrecorded(user, count);
     }
   }
 
