@@ -94,9 +94,9 @@ public final class TableChangeEntry<C extends TableChange>
               throw new NyalaException(
                   ErrorCode.NOT_SUPPORTED,
                   name()
-                      + " is only for Iceberg tables, and "
+                      + " is only for Iceberg tables, but "
                       + table.name()
-                      + " is none. See ALTER TABLE … CONVERT TO ICEBERG");
+                      + " is not one. See ALTER TABLE … CONVERT TO ICEBERG");
             });
   }
 

@@ -48,7 +48,7 @@ final class ByteValues {
   /**
    * Returns a vector of {@code size} rows, with the values at the rows that are not null.
    *
-   * @param nulls marks the NULL rows; {@code null} if there are none
+   * @param nulls marks the NULL rows; null if there are none
    */
   BytesVector toVector(int size, boolean @Nullable [] nulls) {
     NullExpansion.expandInts(starts, size, count, nulls, 0);

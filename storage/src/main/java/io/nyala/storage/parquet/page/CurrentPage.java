@@ -161,8 +161,8 @@ final class CurrentPage {
    *
    * @param count number of positions in the vector
    * @param nonNullCount number of these positions that are not null
-   * @param nulls marks the NULL positions; {@code null} if there are none. The returned vector
-   *     takes ownership of the array
+   * @param nulls marks the NULL positions; null if there are none. The returned vector takes
+   *     ownership of the array
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls) {
     RunLengths idDecoder = dictionaryIds;
@@ -203,8 +203,8 @@ final class CurrentPage {
    *
    * @param count number of positions
    * @param nonNullCount number of these positions that are not null
-   * @param nulls marks the NULL positions; {@code null} if there are none. The array is neither
-   *     modified nor retained
+   * @param nulls marks the NULL positions; null if there are none. The array is neither modified
+   *     nor retained
    * @param selectedPositions the positions to read, ascending; the last one is {@code count - 1}
    */
   Vector read(int count, int nonNullCount, boolean @Nullable [] nulls, int[] selectedPositions) {
