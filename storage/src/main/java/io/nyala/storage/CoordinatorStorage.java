@@ -185,7 +185,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     this.sourceFiles = new SourceFiles(hdfs, log, parallel);
   }
 
-  /** Returns the converter that brings locations in statements into their normal form. */
+  /** Returns the converter that normalizes the locations given in statements. */
   public Locations locations() {
     return locations;
   }
@@ -237,7 +237,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     return new TableCreationRollback(catalog, editor.as(hdfsUser), hdfs.as(hdfsUser), queryId);
   }
 
-  /** Returns the transactions of all engines in the metastore. */
+  /** Returns the service that lists and aborts the metastore transactions of all query engines. */
   public MetastoreTransactions allTransactions() {
     return allTransactions;
   }
@@ -310,7 +310,9 @@ public final class CoordinatorStorage implements AutoCloseable {
    */
   public void recover() {
     locks.releaseLocksOfFormerRun();
-    moves.recover(); // first, because writes may wait for a table's directory
+    // Recover directory moves before writes, because a write may need a directory that is being
+    // moved.
+    moves.recover();
     int unused = writer.recover();
     dropped.recover();
     temporary.sweep();

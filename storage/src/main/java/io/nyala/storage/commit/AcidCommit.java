@@ -40,9 +40,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Commits the staged files of one statement to transactional tables. The files are moved into the
- * directories of the write id, where readers ignore them until the metastore has committed the
- * transaction. So there is nothing to recover: the metastore aborts the transaction of a dead
- * coordinator, and its cleaner removes the directories.
+ * base or delta directories of the transaction's write id. Readers ignore these directories until
+ * the metastore has committed the transaction. A crash therefore needs no recovery by Nyala: the
+ * metastore aborts the transaction of a dead coordinator, and its cleaner removes the directories.
  *
  * <p>Tasks do not write into these directories themselves. An executor that the coordinator
  * considers lost could otherwise add a file after the commit.
@@ -153,7 +153,8 @@ final class AcidCommit implements StagedWrite {
   }
 
   /**
-   * Checks that no other INSERT of the statement writes a partition that one of them overwrites.
+   * Checks that a partition overwritten by one INSERT clause of the statement is not also written
+   * by another clause.
    */
   private void requireSeparate(List<List<PartitionFiles>> filesByTarget) {
     Map<List<Object>, Boolean> overwritten = new HashMap<>();
@@ -193,7 +194,10 @@ final class AcidCommit implements StagedWrite {
     }
   }
 
-  /** Adds partitions, and checks that nobody has added one of them with another location since. */
+  /**
+   * Adds partitions to the metastore. Fails if another writer has meanwhile added one of them with
+   * a different location.
+   */
   private void addPartitions(TableSnapshot table, List<PartitionFiles> added) {
     Map<List<String>, Path> locations = new HashMap<>();
     List<NewPartition> partitions = new ArrayList<>();
@@ -276,7 +280,8 @@ final class AcidCommit implements StagedWrite {
       if (e.code() == ErrorCode.TRANSACTION_ABORTED) {
         throw e;
       }
-      createdDirectories.clear(); // the metastore may have committed
+      // The commit may have succeeded, so an abort must not remove the directories.
+      createdDirectories.clear();
       throw new NyalaException(
           ErrorCode.METASTORE_ERROR,
           "It is not known whether the write to "

@@ -35,7 +35,10 @@ final class AcidTarget {
   private final KeyedWrite keys;
   private final Author author;
 
-  /** The partitions that existed when the locks were granted, by the names that sinks give them. */
+  /**
+   * The partitions that existed when the locks were granted. Each key is the partition name as the
+   * writing tasks spell it.
+   */
   private final Map<String, PartitionSnapshot> existingPartitions = new HashMap<>();
 
   /**
@@ -74,8 +77,8 @@ final class AcidTarget {
 
   /**
    * Returns the canonical name of a partition, built from its typed values. Changed rows of a
-   * directory such as {@code month=01} are staged as {@code month=1}, and must return to their own
-   * partition.
+   * directory such as {@code month=01} are staged as {@code month=1}, but must be written to the
+   * original partition.
    */
   private String nameByValues(PartitionSnapshot partition) {
     return PartitionNames.name(
@@ -103,7 +106,10 @@ final class AcidTarget {
     return table.transactions() == Transactions.FULL ? Optional.of(keys) : Optional.empty();
   }
 
-  /** Returns the names of the partitions that a write creates or empties even without new rows. */
+  /**
+   * Returns the names of the partitions that the write creates or empties even if it writes no rows
+   * to them.
+   */
   List<String> touched(WriteTransaction.Emptied emptied) {
     return emptied.of(table, existingPartitions);
   }
@@ -168,8 +174,8 @@ final class AcidTarget {
 
   /**
    * Returns the changes of column statistics. Stored statistics of transactional tables are only
-   * estimates, so the new values of every column are merged, whether the stored ones are accurate
-   * or not.
+   * estimates, so the statistics of the new rows are merged into those of every column, even if the
+   * stored ones are inaccurate.
    */
   List<StatisticsDelta> columnChanges(SinkReport report) {
     Set<String> columns = table.columns().stream().map(Column::name).collect(Collectors.toSet());
@@ -183,7 +189,10 @@ final class AcidTarget {
                 columns));
   }
 
-  /** Returns the affected rows. An updated row counts once, although it is in two files. */
+  /**
+   * Returns the counts of the affected rows. An updated row is counted once, although it appears in
+   * both a delete file and a data file.
+   */
   Result result(List<WrittenFile> files) {
     String updated = WriteNames.delta(writeId(), keys.statement() + 1) + "/";
     return WriteTransaction.result(

@@ -36,9 +36,10 @@ import java.util.stream.Collectors;
  * id has inserted. And the base directory of an overwrite hides only lower write ids.
  *
  * <p>A statement therefore never sees a higher write id than its own. If a write with a higher id
- * has already committed, the statement restarts with a new transaction. The exception is an update
- * or overwrite that only INSERTs have overtaken: it continues and treats those INSERTs as later
- * writes. Otherwise a steady stream of INSERTs would make it restart forever.
+ * has already committed, the statement restarts with a new transaction. There is one exception: an
+ * update or overwrite continues if all committed writes with higher ids are INSERTs. It then treats
+ * those INSERTs as later writes. Otherwise a steady stream of INSERTs would make it restart
+ * forever.
  */
 public final class AcidWriter {
   private final WriterTransactions transactions;
@@ -123,8 +124,8 @@ public final class AcidWriter {
   }
 
   /**
-   * Opens a transaction. Aborts it again if the statement is cancelled just as the metastore
-   * responds.
+   * Opens a transaction. If the statement is cancelled just as the metastore responds, aborts the
+   * new transaction.
    */
   private Transaction open(String queryId, String tables, CancellationToken cancellation) {
     List<Transaction> opened = new ArrayList<>();
@@ -181,8 +182,9 @@ public final class AcidWriter {
                         .hasCommitAfter(writeIds.get(to.table().name())))
             .map(Destination::intent)
             .toList();
-    // An overtaken INSERT always restarts. The metastore reports no conflicts for INSERTs, and an
-    // overwrite with a higher write id would hide the inserted rows.
+    // An INSERT always restarts if a write with a higher id has committed first. The metastore
+    // reports no conflicts for INSERTs, and an overwrite with a higher write id would hide the
+    // inserted rows.
     if (overtaken.contains(Intent.INSERT) || (!overtaken.isEmpty() && transaction.hasConflict())) {
       return false;
     }

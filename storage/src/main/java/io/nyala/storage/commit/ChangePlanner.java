@@ -175,8 +175,8 @@ final class ChangePlanner {
 
   /**
    * Checks that the partition's storage format is the one in which the new files were written.
-   * Files are written in the format that the table had when the statement was planned. They are
-   * read in the format of their partition, which does not change when the table's is altered.
+   * Files are written in the table's format at planning time, but are read in their partition's
+   * format. The two can differ, because altering a table's format does not alter its partitions.
    *
    * @param partition for a new partition or an unpartitioned table: the whole table as it is now
    */
@@ -204,7 +204,7 @@ final class ChangePlanner {
     Map<String, String> properties = new HashMap<>();
     if (!SELF_DESCRIBING_FORMATS.contains(StorageFormats.kindOfFiles(format))) {
       properties.putAll(format.serdeProperties());
-      // used as the delimiter if field.delim is absent
+      // Hive uses serialization.format as the delimiter if field.delim is absent.
       String old = properties.remove("serialization.format");
       properties.putIfAbsent("field.delim", old == null ? "1" : old);
     }
@@ -212,8 +212,9 @@ final class ChangePlanner {
   }
 
   /**
-   * Checks that no new file has the name of an existing one, which the move would replace or fail
-   * on. File names contain the query id, so this happens only if a query id is used twice.
+   * Checks that no new file has the name of an existing file. The move would otherwise fail or
+   * replace that file. File names contain the query id, so this happens only if a query id is used
+   * twice.
    */
   private void requireNewNames(List<WrittenFile> written, List<DataFile> old) {
     Set<String> existingPartition = new HashSet<>();
@@ -232,8 +233,8 @@ final class ChangePlanner {
   }
 
   /**
-   * Returns the state of a partition to which an earlier target of the same statement also adds
-   * rows.
+   * Returns the planned change of a partition with more files added. Used when an earlier target of
+   * the same statement writes to the same partition.
    */
   private static PartitionChange withAppendedFiles(
       PartitionChange earlier, String name, List<WrittenFile> written) {
@@ -284,7 +285,7 @@ final class ChangePlanner {
   }
 
   /**
-   * The existing rows of a partition that gets more rows.
+   * Describes the rows that a partition contained before a write appended to it.
    *
    * @param rows number of rows, -1 if unknown
    * @param columns the columns whose statistics cover all these rows
@@ -302,9 +303,9 @@ final class ChangePlanner {
   }
 
   /**
-   * Like {@link #columnChanges(SinkReport)}.
+   * Returns the changes of column statistics, like {@link #columnChanges(SinkReport)}.
    *
-   * @param existing returns the rows that a partition keeps
+   * @param existing describes the existing rows that remain in the partition of a given name
    */
   static List<StatisticsDelta> columnChanges(SinkReport report, Function<String, Kept> existing) {
     Map<String, Long> written = new HashMap<>();

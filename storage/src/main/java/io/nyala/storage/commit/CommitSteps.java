@@ -47,8 +47,8 @@ public final class CommitSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CommitSteps.class);
 
   /**
-   * Time for which finished records are kept. It is longer than any cached listing is used without
-   * a check.
+   * How long finished records are kept. This must exceed the time for which a cached file listing
+   * is used without a check.
    */
   private static final long KEEP_FINISHED_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
@@ -144,8 +144,8 @@ public final class CommitSteps {
   }
 
   /**
-   * Checks that the service's own user can see the table's directory: when partitions are added,
-   * the metastore looks for their directories as the service.
+   * Checks that the service user can access the table's directory. When partitions are added, the
+   * metastore looks up their directories as that user.
    */
   private void requireServiceAccess(TableChange change) {
     if (TemporaryMetastore.keeps(change.table())) {
@@ -185,13 +185,13 @@ public final class CommitSteps {
     faults.reach("storage.commit.after-decision");
   }
 
-  /** Returns whether there is a commit decision for this write. */
+  /** Returns whether the commit decision for this write has been stored. */
   boolean isDecided(CommitRecord record) {
     return log.hasOutcome(record);
   }
 
   /**
-   * Returns whether there is a commit decision for this write. Also true if this cannot be
+   * Returns true if the commit decision for this write has been stored, or if that cannot be
    * determined.
    */
   boolean isDecidedOrUnknown(CommitRecord record) {
@@ -242,8 +242,8 @@ public final class CommitSteps {
   /**
    * Returns whether a target's directory was removed after the commit decision, together with all
    * files in it. This happens if somebody drops a table whose writer has died; the other targets
-   * are then still completed. False if only the new files are missing, because the files that they
-   * replace must then stay.
+   * are then still completed. Returns false if only the new files are missing, because the old
+   * files must then not be deleted.
    */
   private static boolean isTargetDropped(TableChange change, HdfsAccess files) {
     Path staging = new Path(change.stagingLocation());
@@ -284,9 +284,9 @@ public final class CommitSteps {
   }
 
   /**
-   * Returns whether a write can be undone after its commit decision. The record of a write by the
-   * service user does not contain the original paths of LOAD DATA files, so these files could not
-   * be moved back.
+   * Returns whether a write can be undone after its commit decision. A LOAD DATA without
+   * impersonation cannot: its record lacks the original paths of the loaded files, so they could
+   * not be moved back.
    */
   static boolean isUndoable(CommitRecord record) {
     return !record.hdfsUser().isEmpty()
@@ -296,9 +296,9 @@ public final class CommitSteps {
   }
 
   /**
-   * Checks that the files that a write replaces are still there and are still the same. A write may
-   * have waited since its commit decision; if another statement has replaced these files meanwhile,
-   * its rows would appear beside the newer ones.
+   * Checks that the files to be replaced still exist and are unchanged. A write may be completed
+   * long after its commit decision. If another statement has replaced these files meanwhile,
+   * completing the write would add its rows to the newer rows.
    *
    * @throws NyalaException for which {@link #isPermanentFailure} is true
    */
@@ -337,7 +337,8 @@ public final class CommitSteps {
       return;
     }
     if (files.statusOrNull(from) != null) {
-      // the directory was empty and was removed when another write was undone
+      // The target directory is missing: it was empty, and the rollback of another write removed
+      // it.
       files.createDirectory(to.getParent());
     }
     if (!files.rename(from, to) && files.statusOrNull(to) == null) {
@@ -406,10 +407,7 @@ public final class CommitSteps {
     }
   }
 
-  /**
-   * Removes the directory that contains the staging directories of the service's own writes, if it
-   * is empty.
-   */
+  /** Removes the common parent of the service user's staging directories if it is empty. */
   private void removeIfEmpty(Path directory) {
     try {
       hdfs.countNameNodeCalls(1);
@@ -419,7 +417,10 @@ public final class CommitSteps {
     }
   }
 
-  /** Removes finished records that no cached listing can depend on any more. */
+  /**
+   * Removes the finished records that are older than {@link #KEEP_FINISHED_MILLIS}. No cached
+   * listing depends on them any more.
+   */
   void purge(List<CommitLog.Entry> entries) {
     long oldest = System.currentTimeMillis() - KEEP_FINISHED_MILLIS;
     for (CommitLog.Entry entry : entries) {

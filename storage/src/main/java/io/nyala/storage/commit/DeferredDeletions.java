@@ -42,7 +42,7 @@ public final class DeferredDeletions {
     }
   }
 
-  /** Removes the directories that can be removed by now. Called periodically. */
+  /** Retries the removal of each recorded directory. Called periodically. */
   public void recover() {
     for (Path note : log.files(SUFFIX)) {
       try (InputStream in = hdfs.open(note.toString())) {

@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves directories of tables and partitions that are renamed. The directory is moved first, then
  * the metastore is changed. If one of the two fails, or the coordinator dies in between, the
- * metastore is authoritative: the directory is moved to the location that the metastore has. Until
- * then the commit directory contains a note file about the move, so that readers do not mistake a
- * missing directory for an empty one. Thread-safe; blocks on metastore and NameNode.
+ * metastore is authoritative: the directory is moved to the location that the metastore has. While
+ * the move is unfinished, a note file in the commit directory records it, so that queries do not
+ * mistake the missing directory for an empty one. Thread-safe; blocks on metastore and NameNode.
  */
 public final class DirectoryMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMoves.class);
@@ -99,9 +99,9 @@ public final class DirectoryMoves {
   }
 
   /**
-   * Checks that no unfinished move or write concerns a table. Required before the table is renamed
-   * or gets another location, because recovery would look for files at the old one. Callers hold
-   * the table's lock.
+   * Checks that a table has no unfinished directory move or write. Required before the table is
+   * renamed or gets another location, because recovery would look for files at the old one. Callers
+   * hold the table's lock.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -124,8 +124,8 @@ public final class DirectoryMoves {
   }
 
   /**
-   * Changes the metastore. If that fails, finds out whether the change was made nevertheless: only
-   * the metastore's answer may have been lost.
+   * Updates the metastore. If the call fails, checks whether the update was applied anyway, because
+   * only the response may have been lost.
    */
   private void updateMetastore(DirectoryMove move, Runnable metastoreUpdate) {
     try {
@@ -163,9 +163,9 @@ public final class DirectoryMoves {
   }
 
   /**
-   * Moves a directory to the location that the metastore has. The note about the move is deleted
-   * only when a check finds the directory in the right place, because a metastore call may still be
-   * in flight.
+   * Moves the directory to its old or new location, whichever the metastore has registered. The
+   * note about the move is deleted only when a check finds the directory in the right place,
+   * because a metastore call may still be in flight.
    *
    * @return whether that location is the new one
    * @throws NyalaException if this is not possible yet

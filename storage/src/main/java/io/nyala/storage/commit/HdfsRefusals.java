@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Distinguishes a lasting refusal by HDFS from a temporary failure, by its duration: HDFS also
- * refuses access while the NameNode cannot look up a user's groups. The refusals are kept in
- * memory, so a restarted coordinator starts to measure again. Thread-safe.
+ * Decides whether HDFS denies a permission permanently, by measuring how long the denials continue.
+ * A single denial is not enough, because HDFS also denies access while the NameNode cannot look up
+ * a user's groups. The refusals are kept in memory, so a restarted coordinator starts to measure
+ * again. Thread-safe.
  */
 public final class HdfsRefusals {
   private final long lastingAfterNanos;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The writes of one statement, from their beginning to the common commit or abort. Targets are
- * given by their position in the statement's list of targets. Used by one thread at a time.
+ * The writes of one statement, which are committed or aborted together. Targets are given by their
+ * position in the statement's list of targets. Used by one thread at a time.
  */
 public interface StagedWrite {
   /** Returns the directory for {@code WriteSpec.stagingLocation} of a target. */
@@ -31,7 +31,8 @@ public interface StagedWrite {
   List<Result> commit(List<Output> outputs);
 
   /**
-   * Empties partitions of the only target, all or none. The write must have begun as an overwrite.
+   * Atomically empties partitions of the statement's only target. The write must have begun as an
+   * overwrite.
    *
    * @param partitions names; ignored for an unpartitioned table, which is emptied completely
    */

@@ -48,8 +48,7 @@ public final class TableCreationRollback {
   }
 
   /**
-   * Removes the table. Never throws, so that the client gets the error for which the statement
-   * failed.
+   * Removes the table. Never throws, so that the client receives the statement's original error.
    *
    * @param hasLocationClause whether the statement had a LOCATION clause: that directory stays in
    *     any case
@@ -93,7 +92,7 @@ public final class TableCreationRollback {
 
   /**
    * Removes a transactional table with all files. Its directory was empty when it was created, and
-   * the directories of its writes mean nothing without the table.
+   * its base and delta directories are useless without the table.
    */
   private void undoTransactional(TableSnapshot table, boolean hasLocationClause) {
     if (!hasLocationClause) {
@@ -142,10 +141,7 @@ public final class TableCreationRollback {
     }
   }
 
-  /**
-   * Deletes a file, and those directories between the table's directory and the file that are empty
-   * afterwards.
-   */
+  /** Deletes a file, and then its empty parent directories below the table's directory. */
   private void remove(Path file, Path table) {
     hdfs.delete(file);
     Path parent = file.getParent();

@@ -25,7 +25,7 @@ public final class WorkInProgress {
     this.coordinator = coordinator;
   }
 
-  /** Returns the name that records of this process have as their owner. */
+  /** Returns this coordinator's name, which its commit records store as their owner. */
   String coordinator() {
     return coordinator;
   }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The writes of one statement to tables without transactions, from staging to the common commit or
- * rollback. Used by one thread at a time.
+ * The writes of one statement to non-transactional tables. They are staged, and then committed or
+ * rolled back together. Used by one thread at a time.
  */
 public final class WriteTransaction implements StagedWrite {
   private static final Logger LOG = LoggerFactory.getLogger(WriteTransaction.class);
@@ -126,8 +126,8 @@ public final class WriteTransaction implements StagedWrite {
   }
 
   /**
-   * Moves the files that the only target takes over (LOAD DATA) into its staging directory, where
-   * no other statement finds them. If the write fails, they are moved back.
+   * Moves the source files of LOAD DATA into the staging directory of the statement's only target,
+   * where other statements cannot find them. If the write fails, they are moved back.
    *
    * @return their present paths, in the order of {@link WriteTransactions.Target#taken}
    * @throws NyalaException STORAGE_ERROR if one of the files does not exist any more, or if the
@@ -202,8 +202,8 @@ public final class WriteTransaction implements StagedWrite {
 
   /**
    * Undoes a write that failed after its commit decision, and returns the error for the client.
-   * This happens only if somebody removes a permission or a new file between the checks and the
-   * steps that need them.
+   * This happens only if somebody removes a permission or a new file after the checks that precede
+   * the decision.
    */
   private NyalaException undoAndCreateError(CommitRecord record, NyalaException failure) {
     return new NyalaException(

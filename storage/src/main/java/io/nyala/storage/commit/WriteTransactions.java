@@ -84,7 +84,7 @@ public final class WriteTransactions {
    * A table that a statement writes to.
    *
    * @param queryId unique for each target
-   * @param taken existing files that the target takes over, see {@link
+   * @param taken the existing files that LOAD DATA moves into the table, see {@link
    *     WriteTransaction#stageExistingFiles}
    */
   public record Target(TableSnapshot table, String queryId, boolean overwrite, List<String> taken) {
@@ -175,7 +175,10 @@ public final class WriteTransactions {
     return intent;
   }
 
-  /** Removes what {@link #beginStaging} has created, for a write that needs no commit record. */
+  /**
+   * Removes the intent record and staging directories that {@link #beginStaging} created. Used for
+   * writes that need no commit record.
+   */
   void endStaging(CommitRecord intent) {
     rollBackNowOrLater(intent, this::rollBack);
     work.end(key(intent));
@@ -183,8 +186,8 @@ public final class WriteTransactions {
 
   /**
    * Finishes or undoes earlier writes to the tables that are overwritten, because an overwrite must
-   * know all rows that it replaces. Otherwise the rows of a write that is decided but waits for
-   * recovery would appear later, beside the new rows.
+   * know all rows that it replaces. Otherwise recovery could later complete an earlier write, whose
+   * rows would then survive the overwrite.
    *
    * @param heldLocks the locks that this write has on its tables
    * @param lock 0 if locks are turned off. Otherwise this write holds an exclusive lock, so any
@@ -224,15 +227,15 @@ public final class WriteTransactions {
         && entry.state() == CommitState.INTENT
         && log.isIn(record, CommitState.INTENT)
         && !log.beginRollback(record)) {
-      log.remove(record, CommitState.ROLLBACK); // the write has just been decided
+      log.remove(record, CommitState.ROLLBACK); // The write's commit decision was stored just now.
       return false;
     }
     return true;
   }
 
   /**
-   * Finishes a decided write, or undoes it if it cannot be finished now. It may be undone because
-   * its client was never told that it succeeded.
+   * Finishes a write whose commit decision is stored, or undoes it if it cannot be finished now.
+   * Undoing is permitted because the client has not received a success response.
    */
   private void settleDecidedWrite(CommitRecord record, Set<TableName> heldLocks) {
     Map<TableName, TableLock> others = locksForFinish(record);
@@ -271,8 +274,9 @@ public final class WriteTransactions {
   }
 
   /**
-   * Undoes a write whose staging directory HDFS refused. No LOAD DATA files have been moved yet, so
-   * this method does not search for any; the user may lack the permission for that search.
+   * Undoes a write after HDFS denied the creation of its staging directory. No LOAD DATA files have
+   * been moved yet, so this method does not search for any; the user may lack the permission for
+   * that search.
    */
   private void undoRefusedBegin(CommitRecord intent) {
     if (log.beginRollback(intent)) {
@@ -295,9 +299,9 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns the staging directory of a target. With impersonation it is directly in the table's
-   * directory and not in a common parent directory, because a common directory would belong to one
-   * user and others could not create anything in it.
+   * Returns the staging directory of a target. With impersonation, it is created directly in the
+   * table's directory. A parent shared by all staging directories would belong to one user, and
+   * other users could not write to it.
    */
   private Path stagingDirectory(Target target, String hdfsUser) {
     Path table = hdfs.qualify(target.table().location());
@@ -317,8 +321,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns whether a staged file was taken over by {@link #takeOver} and not written by the
-   * statement.
+   * Returns whether a staged file is a LOAD DATA source file (see {@link #takeOver}) rather than a
+   * file that the statement wrote.
    */
   static boolean isTaken(Move move) {
     return new Path(move.source()).getName().startsWith(TAKEN_FILE_PREFIX);
@@ -333,7 +337,7 @@ public final class WriteTransactions {
     log.requireIntent(intent);
   }
 
-  /** Moves an existing file into a staging directory. */
+  /** Moves a source file of LOAD DATA into a staging directory. */
   void takeOver(Move move, String hdfsUser) {
     faults.reach("storage.commit.take");
     if (!hdfs.as(hdfsUser).rename(new Path(move.source()), new Path(move.target()))) {
@@ -361,7 +365,7 @@ public final class WriteTransactions {
 
   /**
    * Withdraws a commit decision, so that recovery does not complete the write if HDFS later permits
-   * its steps again. Files that the write left are hidden until it is {@linkplain #rollBack rolled
+   * its steps again. The write's files stay hidden until the write is {@linkplain #rollBack rolled
    * back}.
    *
    * @return false if readers see the new state already
@@ -373,9 +377,9 @@ public final class WriteTransactions {
   }
 
   /**
-   * Removes new files from the directories where readers would see them, and moves files that were
-   * taken over back to their origin. The staging directory is renamed first, so that a coordinator
-   * that still moves files does not find them.
+   * Removes a write's new files from the table's directories, and moves LOAD DATA files back to
+   * their original paths. The staging directory is renamed first, so that a coordinator that is
+   * still committing cannot move more files out of it.
    */
   private static void removeNewFiles(TableChange change, HdfsAccess files) {
     Path staging = new Path(change.stagingLocation());
@@ -400,14 +404,14 @@ public final class WriteTransactions {
   }
 
   /**
-   * Undoes {@link #takeOver} for a write that failed before its commit decision. A file that was
-   * not taken yet stays where it is.
+   * Moves LOAD DATA files back to their original paths after a write has failed before its commit
+   * decision. Files that {@link #takeOver} has not moved yet are left alone.
    */
   private void returnTakenFiles(TableChange change, HdfsAccess files) {
     Path staging = new Path(change.stagingLocation());
     Path renamedStaging = staging.suffix(".rollback");
     if (change.moves().isEmpty() || !anyExists(List.of(staging, renamedStaging), files)) {
-      return; // no file was taken
+      return; // No LOAD DATA file was moved.
     }
     if (files.statusOrNull(renamedStaging) == null) {
       files.rename(staging, renamedStaging);
@@ -420,8 +424,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns whether one of the directories exists. If HDFS denies the user access, checks as the
-   * service's user, and returns false if none exists.
+   * Returns whether any of the directories exists. If HDFS denies the user access, repeats the
+   * check as the service user and returns false if none exists.
    */
   private boolean anyExists(List<Path> directories, HdfsAccess files) {
     try {
@@ -487,8 +491,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Releases the lock of a write that this process does not work on any more, whether it succeeded
-   * or not.
+   * Releases a write's lock when this process stops working on the write, whether it succeeded or
+   * not.
    */
   void release(CommitRecord record) {
     work.end(key(record));
@@ -496,7 +500,7 @@ public final class WriteTransactions {
   }
 
   /**
-   * Removes the files of a write that was not decided, or whose decision was withdrawn. Does
+   * Removes the files of a write that has no commit decision, or whose decision was withdrawn. Does
    * nothing for other writes.
    */
   void rollBack(CommitRecord intent) {
@@ -530,8 +534,8 @@ public final class WriteTransactions {
 
   /**
    * Finishes or undoes the writes of coordinators that died, including those of this coordinator
-   * before its restart. Called at start and periodically. If a write cannot be settled now, this is
-   * logged, and the next call tries again.
+   * before its restart. Called at start and periodically. A write that can be neither finished nor
+   * undone is logged and retried by the next call.
    *
    * @return number of writes that were finished or undone
    */
@@ -565,7 +569,7 @@ public final class WriteTransactions {
 
   private void settle(CommitRecord record, CommitState state) {
     if (!log.isIn(record, state)) {
-      return; // its state has changed since the records were listed
+      return; // The record's state has changed since the records were listed.
     }
     switch (state) {
       case INTENT, ROLLBACK -> rollBack(record);
@@ -592,7 +596,8 @@ public final class WriteTransactions {
       step.run();
       return;
     }
-    locks.release(record.lockId()); // otherwise the new request would wait for this lock
+    // Release the write's original lock first, or the new request would wait for it.
+    locks.release(record.lockId());
     long lock =
         locks.acquire(tables, record.queryId(), new CancellationToken(), RECOVERY_LOCK_WAIT_MILLIS);
     try {
@@ -603,8 +608,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Returns exclusive locks on the tables to which a write has added partitions, as others may be
-   * writing to these partitions.
+   * Returns the locks needed to undo a write: an exclusive lock on each table to which it added
+   * partitions, because other statements may be writing to these partitions.
    */
   private static Map<TableName, TableLock> locksForUndo(CommitRecord record) {
     Map<TableName, TableLock> tables = new LinkedHashMap<>();

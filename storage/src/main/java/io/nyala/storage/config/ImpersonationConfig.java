@@ -8,8 +8,8 @@ import java.util.List;
  * Settings that apply if files are accessed as the user who runs the statement ({@code
  * hive.server2.enable.doAs}).
  *
- * @param probeUser user with whose name the server checks at start whether it may impersonate
- *     users, if impersonation is on
+ * @param probeUser the user that the server tries to impersonate at startup, to check that Hadoop
+ *     permits impersonation
  * @param refusalPatienceMillis time after which recovery undoes a write if HDFS keeps denying its
  *     user the permission to complete it
  * @param temporaryDirectory directory of users' temporary tables if impersonation is on

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Nyala's own settings for storage. Settings of HDFS and the metastore's address are read from the
- * cluster's files ({@code core-site.xml}, {@code hdfs-site.xml}, {@code hive-site.xml}). *
+ * cluster's files ({@code core-site.xml}, {@code hdfs-site.xml}, {@code hive-site.xml}).
  *
  * @param ioThreads number of threads that block on HDFS for readers and writers
  * @param ioThreadsPerHost largest number of these threads that read splits of one DataNode
@@ -33,7 +33,10 @@ public record StorageConfig(
     MetastoreClientConfig metastore,
     ImpersonationConfig impersonation) {
 
-  /** The key that lets Iceberg tables have files in other directories than their own. */
+  /**
+   * The configuration key for directories outside of their own location in which Iceberg tables may
+   * have files.
+   */
   public static final String ICEBERG_DIRECTORIES_NAME = "nyala.storage.iceberg.shared.directories";
 
   private static final ConfigKey<Integer> IO_THREADS =

@@ -15,8 +15,8 @@ import java.util.List;
  *     ZSTD, SNAPPY, GZIP, LZ4, NONE
  * @param maxOpenWriters number of files that one task attempt keeps open while it writes dynamic
  *     partitions
- * @param maxWriterBufferBytes heap that the open files of one task attempt may hold together;
- *     beyond it they write incomplete stripes
+ * @param maxWriterBufferBytes heap that the open files of one task attempt may hold together; above
+ *     this limit, stripes are flushed before they are full
  */
 public record WriteConfig(
     long orcStripeBytes,

@@ -12,10 +12,7 @@ import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file system through which one file is read with the cache: every stream that it opens uses
- * the cache.
- */
+/** A file system that reads one file through the {@link FileCache}. */
 public final class CachedFileSystem extends FilterFileSystem {
   private final FileCache cache;
   private final FileVersion file;

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one file, taking bytes from the cache if it has them. Missing bytes always come from the
- * same version of the file, even if the file is replaced meanwhile. Either the file is open from
- * the start, or its version is checked when it is opened for the first missing byte. Used by one
+ * same version of the file, even if the file is replaced meanwhile. To ensure this, the file is
+ * either opened in advance, or opened and version-checked at the first cache miss. Used by one
  * thread at a time.
  */
 final class CachedInput extends InputStream implements Seekable, PositionedReadable {
-  /** Largest number of pieces that are fetched from the file with one read. */
+  /** Largest number of cache pieces (fixed-size parts of the file) that one read fetches. */
   private static final int MAX_PIECES_PER_READ = 7;
 
   /** Opens the file in HDFS. */
@@ -103,8 +103,8 @@ final class CachedInput extends InputStream implements Seekable, PositionedReada
   }
 
   /**
-   * Reads a piece from the file. Also reads the pieces after it, up to {@code last}, that are
-   * missing in the cache.
+   * Reads one cache piece from the file. The same read also fetches the following uncached pieces,
+   * up to index {@code last}.
    */
   private byte[] fetch(int piece, int last) throws IOException {
     int end = piece + 1;

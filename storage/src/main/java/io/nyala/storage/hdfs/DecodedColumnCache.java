@@ -8,13 +8,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which decoded columns stay in memory. A column is cached when it is requested for the
- * second time. It evicts only columns that have not been requested since its own previous request.
- * So a table that is read once does not change the cache, and a table that is larger than the cache
- * stays partly cached instead of evicting its own columns. Thread-safe.
+ * Caches decoded columns in memory. A column is cached at its second request, so a table that is
+ * read once does not change the cache. A new column evicts only columns that have been unused since
+ * the new column's previous request. A table that is larger than the cache therefore stays partly
+ * cached instead of evicting its own columns. Thread-safe.
  */
 public final class DecodedColumnCache {
-  /** Number of columns that are not cached but whose last request is remembered. */
+  /** Maximum number of uncached columns whose last request is remembered. */
   private static final int MAX_REMEMBERED_REQUESTS = 1 << 14;
 
   /** Heap that a column takes in addition to its rows: key, table entry. */
@@ -90,8 +90,8 @@ public final class DecodedColumnCache {
   }
 
   /**
-   * Returns the number of bytes that are free or taken by columns that nobody has requested since
-   * the request with the number {@code since}. Stops counting at {@code enough}.
+   * Returns the free bytes plus the bytes of all columns that have been unused since request number
+   * {@code since}. Stops counting at {@code enough}.
    */
   private long reclaimableBytes(long since, long enough) {
     long availableBytes = limitBytes - bytes;

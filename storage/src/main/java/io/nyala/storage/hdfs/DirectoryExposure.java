@@ -20,8 +20,8 @@ import org.apache.hadoop.fs.permission.FsAction;
 
 /**
  * Finds out who, besides the server's own user, has access to directories in HDFS. Anybody with
- * access can read the data there without a policy being checked. Owners, groups, modes and ACLs are
- * considered; decisions of a NameNode authorization plug-in are not. Blocks on the NameNode. An
+ * such access can read the data directly, bypassing Ranger policies. Owners, groups, modes and ACLs
+ * are considered; decisions of a NameNode authorization plug-in are not. Blocks on the NameNode. An
  * instance remembers the permissions that it has seen, so each check needs a new one. Not
  * thread-safe.
  */
@@ -35,7 +35,7 @@ public final class DirectoryExposure {
    * Creates a check.
    *
    * @param user short name of the server's user
-   * @param trustedGroups groups of services, which may have access
+   * @param trustedGroups groups of service accounts whose access is not reported
    */
   public DirectoryExposure(HdfsAccess hdfs, String user, Set<String> trustedGroups) {
     this.hdfs = hdfs;

@@ -7,8 +7,8 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
 
 /**
- * Sums up number, sizes and times of the files below some directories, without hidden files. Sizes
- * are in bytes, times in epoch milliseconds. Not thread-safe; blocks on the NameNode.
+ * Computes the number, sizes and times of the files below a set of directories. Skips hidden files.
+ * Sizes are in bytes, times in epoch milliseconds. Not thread-safe; blocks on the NameNode.
  */
 public final class DirectorySummary {
   private final HdfsAccess hdfs;

@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
  * read repeatedly are cached in decoded form and may take up to three quarters of the space.
  *
  * <p>Permissions are checked earlier: only readers with the right to scan the table use the cache,
- * and HDFS is asked to open the file again when the last open is older than the configured limit.
- * Bytes that were read as one user are cached for this user only. Thread-safe.
+ * and a file is reopened in HDFS, which rechecks its permissions, when the last open is older than
+ * the configured limit. Bytes that were read as one user are cached for this user only.
+ * Thread-safe.
  */
 public final class FileCache {
   /**
-   * Size of a cached piece in bytes; well below the size that garbage collectors treat as
-   * humongous.
+   * Size of a cached piece in bytes. It is well below the size at which the G1 collector treats an
+   * array as a humongous object.
    */
   static final int PIECE_BYTES = 128 << 10;
 
@@ -38,7 +39,8 @@ public final class FileCache {
    * One version of one file.
    *
    * @param user the user as whom the file is read; empty for the service's own user
-   * @param alwaysGregorian whether old dates are decoded without regard to the writer's calendar
+   * @param alwaysGregorian whether old dates are decoded as proleptic Gregorian dates, whichever
+   *     calendar the file records
    */
   public record FileVersion(
       String path,
@@ -78,8 +80,8 @@ public final class FileCache {
    *
    * @param capacityBytes largest heap size in bytes; less than the size of a piece turns the cache
    *     off
-   * @param trustPeriod how long a file that HDFS has opened is read from the cache without asking
-   *     HDFS again
+   * @param trustPeriod how long after a successful open in HDFS a file is served from the cache
+   *     without another check
    */
   public FileCache(long capacityBytes, Duration trustPeriod) {
     this(capacityBytes, trustPeriod, bytes -> true, bytes -> true);
@@ -112,7 +114,7 @@ public final class FileCache {
   /**
    * Returns a file system that reads one file through the cache.
    *
-   * @param fileSystem the file system in which this version of the file was just seen
+   * @param fileSystem the file system that has just reported this version of the file
    */
   public FileSystem wrap(FileSystem fileSystem, FileVersion file) {
     return isEnabled() ? wrap(fileSystem, file, null, new AtomicLong()) : fileSystem;
@@ -167,7 +169,7 @@ public final class FileCache {
   }
 
   /**
-   * Removes pieces until the cache fits into the space that columns leave. Columns are removed
+   * Evicts pieces until pieces and decoded columns together fit the capacity. Columns are evicted
    * last, and only if memory is short.
    */
   synchronized void shrink() {

@@ -33,8 +33,8 @@ public final class FileFooterCache {
   /**
    * Creates an empty cache.
    *
-   * @param trustPeriod how long a file that HDFS has opened is read from the cache without asking
-   *     HDFS again
+   * @param trustPeriod how long after a successful open in HDFS a file is served from the cache
+   *     without another check
    * @param limitBytes largest heap size of all footers in bytes
    * @param memoryAccount receives the size of all footers; returns false if there is not enough
    *     memory for them
@@ -46,8 +46,8 @@ public final class FileFooterCache {
   }
 
   /**
-   * Returns whether HDFS has opened this version of the file so recently that it need not be asked
-   * again.
+   * Returns whether this version of the file was opened in HDFS within the trust period, so that
+   * cached data may be used without another check.
    */
   public synchronized boolean isTrusted(FileVersion file) {
     FileEntry entry = files.get(file);
@@ -55,9 +55,9 @@ public final class FileFooterCache {
   }
 
   /**
-   * Records that HDFS has opened the file.
+   * Records that the file was successfully opened in HDFS.
    *
-   * @param nanos when HDFS was asked
+   * @param nanos the {@code System.nanoTime()} of the request
    */
   synchronized void recordOpen(FileVersion file, long nanos) {
     files.computeIfAbsent(file, unknown -> new FileEntry()).openedNanos = nanos;

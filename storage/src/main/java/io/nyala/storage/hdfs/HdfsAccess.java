@@ -56,8 +56,8 @@ public final class HdfsAccess {
   private static final String CIPHER_BUFFER_KEY = "hadoop.security.crypto.buffer.size";
 
   /**
-   * Largest number of files that {@link #findBelow} looks at. Checking the policies for each of
-   * them takes about half a minute.
+   * Largest number of files that {@link #findBelow} examines. Checking the policies for this many
+   * files takes about half a minute.
    */
   private static final int MAX_SEARCHED_FILES = 1_000_000;
 
@@ -102,8 +102,9 @@ public final class HdfsAccess {
   }
 
   /**
-   * Returns the user as whom tables are read and written for a requesting user, in the form that
-   * {@link #as} takes: the same user, or empty for the service's own user if impersonation is off.
+   * Returns the HDFS user for the statements of a requesting user, in the form that {@link #as}
+   * takes. This is the requesting user if impersonation is on, and otherwise the empty string,
+   * which means the service's own user.
    */
   public String effectiveUser(String requestingUser) {
     return userFileSystems == null ? "" : requestingUser;
@@ -145,8 +146,8 @@ public final class HdfsAccess {
   }
 
   /**
-   * Shortens the pause after which a writer asks the NameNode again whether a file is complete. The
-   * NameNode completes a file when a DataNode has reported its last block, which takes a few
+   * Shortens the interval at which a writer that closes a file polls the NameNode for completion.
+   * The NameNode completes a file when a DataNode has reported its last block, which takes a few
    * milliseconds. With Hadoop's default the client first waits 400 ms, which is most of the time
    * that it takes to write a small file. Values in the site files are not changed.
    */
@@ -216,7 +217,8 @@ public final class HdfsAccess {
   }
 
   /**
-   * Checks that the user may read a file whose content is cached.
+   * Checks with HDFS that the user may read a file. Called before the file's content is served from
+   * a cache.
    *
    * @throws NyalaException ACCESS_DENIED
    */
@@ -353,10 +355,10 @@ public final class HdfsAccess {
 
   /**
    * Removes a directory as Hive removes the data of a table: it is moved into the user's trash. It
-   * is deleted permanently if {@code purge} is true, if the cluster has no trash, or if HDFS does
-   * not let the user have one, for example because the home directory is missing. A directory that
-   * can be neither deleted nor moved to the trash is renamed to a hidden name beside it, so that a
-   * new directory of the same name does not contain the old files.
+   * is deleted permanently if {@code purge} is true, if the cluster has no trash, or if the user's
+   * trash directory cannot be created, for example because the home directory is missing. A
+   * directory that can be neither deleted nor moved to the trash is renamed to a hidden name beside
+   * it, so that a new directory of the same name does not contain the old files.
    *
    * @return the hidden directory that remains, to be {@linkplain #remove removed} later
    * @throws NyalaException ACCESS_DENIED or STORAGE_ERROR if the directory could not even be
@@ -366,8 +368,7 @@ public final class HdfsAccess {
     if (statusOrNull(directory) == null) {
       return Optional.empty();
     }
-    // the directory's own name is not part of the hidden name, which could otherwise be longer than
-    // HDFS allows
+    // The hidden name omits the original name, so that it cannot exceed the length limit of HDFS.
     Path hidden = new Path(directory.getParent(), ".nyala-dropped-" + UUID.randomUUID());
     HiddenDirectory leftover = new HiddenDirectory(user, hidden, purge);
     try {
@@ -390,7 +391,7 @@ public final class HdfsAccess {
     }
   }
 
-  /** Removes a directory that {@link #discard} has left, if it still exists. */
+  /** Removes a hidden directory that {@link #discard} could not remove, if it still exists. */
   public void remove(HiddenDirectory leftover) {
     if (statusOrNull(leftover.path()) != null && !moveToTrash(leftover.path(), leftover.purge())) {
       delete(leftover.path());

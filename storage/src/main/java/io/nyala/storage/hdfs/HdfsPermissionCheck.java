@@ -11,9 +11,9 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsAction;
 
 /**
- * Checks in advance whether HDFS will permit the later steps of a statement to a user, because the
- * statement can no longer fail cleanly when these steps run. HDFS checks the permissions again when
- * the steps are done, so a positive answer here grants nothing. Thread-safe; blocks on the
+ * Checks in advance that a user has the HDFS permissions for the later steps of a statement. By the
+ * time these steps run, the statement can no longer fail cleanly. HDFS checks the permissions again
+ * when the steps are done, so a positive answer here grants nothing. Thread-safe; blocks on the
  * NameNode.
  */
 public final class HdfsPermissionCheck {

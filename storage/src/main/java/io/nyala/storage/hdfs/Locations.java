@@ -17,8 +17,8 @@ import org.apache.hadoop.fs.Path;
  */
 public final class Locations {
   /**
-   * Schemes of file systems that look the same to all processes. The local file system is not one
-   * of them.
+   * Schemes of file systems in which a path means the same file on every host. This excludes the
+   * local file system.
    */
   private static final Set<String> SHARED_SCHEMES = Set.of("hdfs", "viewfs");
 
@@ -61,9 +61,9 @@ public final class Locations {
   /**
    * Returns the normal form of a location.
    *
-   * @throws NyalaException DDL_FAILED for a relative path, a path that leaves the root, a scheme
-   *     that is not the cluster's, characters that are not allowed in paths, and a directory that
-   *     the server reserves or an ancestor of one
+   * @throws NyalaException DDL_FAILED for a relative path, a path whose {@code ..} goes above the
+   *     root, a scheme that is not the cluster's, characters that are not allowed in paths, and a
+   *     directory that the server reserves or an ancestor of one
    */
   public String normalize(String location) {
     if (location.isBlank() || location.chars().anyMatch(Character::isISOControl)) {
@@ -115,7 +115,8 @@ public final class Locations {
     }
     if (authority != null && authority.contains("@")) {
       throw invalidLocation(
-          location, "it contains a user name in front of the host"); // HDFS itself would ignore it
+          // Reject the user name explicitly, because HDFS would silently ignore it.
+          location, "it contains a user name in front of the host");
     }
     String host = authority == null ? defaultFileSystem.getAuthority() : authority;
     String name = host == null ? null : host.toLowerCase(Locale.ROOT);

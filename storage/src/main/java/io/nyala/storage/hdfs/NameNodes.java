@@ -47,7 +47,9 @@ final class NameNodes {
       add(
           defaultAuthority,
           defaultAuthority,
-          fileSystems); // a cluster with a single NameNode, which is named by its address
+          // A cluster with a single NameNode uses the NameNode's address as the name of its file
+          // system.
+          fileSystems);
     }
     return new NameNodes(fileSystems);
   }

@@ -10,14 +10,15 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system through which one uncached file is read. A reader asks for the footer first and
- * then for data before it. A request to a DataNode costs as much CPU time as transferring a few
- * hundred KiB. So the first request fetches the end of the file, and a small file completely.
+ * A file system for reading one uncached file that prefetches the end of the file. ORC and Parquet
+ * readers read the footer first and then the data before it. Each request to a DataNode costs as
+ * much CPU time as transferring a few hundred KiB, so the first request fetches the whole tail of
+ * the file, or all of a small file.
  */
 public final class TailPrefetchFileSystem extends FilterFileSystem {
   /**
-   * Number of bytes fetched from the end of a file. They contain the footer of most files, and that
-   * of the last stripe.
+   * Number of bytes fetched from the end of a file. In most files they contain the file footer and
+   * the footer of the last ORC stripe.
    */
   static final int TAIL_BYTES = 64 << 10;
 

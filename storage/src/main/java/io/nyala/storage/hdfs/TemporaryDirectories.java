@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If {@linkplain HdfsAccess#isImpersonating impersonation} is on, the tables of users are in one
  * shared directory instead, each in a subdirectory that only its user can read. The coordinator's
- * own directory then has an empty entry for each of them.
+ * own directory then has an empty marker for each of these subdirectories.
  *
  * <p>A coordinator removes the directories that it left before a restart, and those of other
  * coordinators that have not renewed their heartbeat file for an hour. Thread-safe; blocks on the
@@ -34,8 +34,8 @@ public final class TemporaryDirectories {
   private static final String PREFIX = "nyala-temporary-";
 
   /**
-   * Separates the name of a user's directory from the user's name in an entry of the coordinator's
-   * directory. User names never contain this character.
+   * Separates the two parts of a marker's name in the coordinator's directory: the name of a user's
+   * temporary directory, and that user's name. User names never contain this character.
    */
   private static final char OWNER_SEPARATOR = '@';
 
@@ -78,7 +78,7 @@ public final class TemporaryDirectories {
       return created.toString();
     }
     requireStickyBit();
-    // a random name, as every user can list the shared directory
+    // Use a random name that reveals nothing, because every user can list the shared directory.
     String randomName = PREFIX + UUID.randomUUID();
     createPrivateDirectory(
         new Path(coordinatorDirectory, randomName + OWNER_SEPARATOR + user), hdfs);
@@ -126,7 +126,7 @@ public final class TemporaryDirectories {
 
   /**
    * Removes a directory that is not needed any more. If this fails, {@link #sweep} removes it
-   * later, unless the directory was not created here.
+   * later, provided that this class created it.
    *
    * @param creator the user who created the table
    */

@@ -59,8 +59,8 @@ final class UserFileSystem extends FilterFileSystem {
   }
 
   /**
-   * Runs a read operation as the user. The thread must have the user's identity too, as the key
-   * server for encrypted files checks it.
+   * Runs a read operation as the user. The thread itself assumes the user's identity, because the
+   * key server (KMS) checks that identity for encrypted files.
    */
   private <T> T runAsUser(PrivilegedExceptionAction<T> action) throws IOException {
     return runAsUser(FsAction.READ, action);
@@ -209,7 +209,7 @@ final class UserFileSystem extends FilterFileSystem {
 
   /**
    * Moves a path to the user's own trash. Returns false if the cluster has no trash, or if HDFS
-   * does not let the user have one.
+   * denies the user access to it.
    */
   boolean moveToTrash(Path path) throws IOException {
     return runAsUser(

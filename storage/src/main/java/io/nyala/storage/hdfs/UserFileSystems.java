@@ -21,17 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's file systems as seen by impersonated users, one instance for each user. They use
- * the login of this process, which Hadoop's {@code hadoop.proxyuser} keys allow to impersonate
- * users. Thread-safe.
+ * The cluster's file systems as seen by impersonated users, one instance for each user. They
+ * authenticate with the login of this process. Hadoop's {@code hadoop.proxyuser} keys must allow
+ * that login to impersonate users. Thread-safe.
  */
 final class UserFileSystems {
   private static final Logger LOG = LoggerFactory.getLogger(UserFileSystems.class);
   private static final long RETRY_PAUSE_MILLIS = 500;
 
   /**
-   * Number of cached clients. A client that is removed from the cache can still be used by its
-   * readers, and holds no resources that must be closed.
+   * Maximum number of cached HDFS clients. An evicted client holds no resources that must be
+   * closed, and open streams can keep using it.
    */
   private static final int MAX_CLIENTS = 10_000;
 
@@ -94,8 +94,8 @@ final class UserFileSystems {
    * Returns the file system of a path as seen by a user. Callers must not close it.
    *
    * @throws NyalaException ACCESS_DENIED for a user name that Hadoop could map to another user;
-   *     NOT_SUPPORTED for file systems that do not distinguish users as the cluster's default one
-   *     does
+   *     NOT_SUPPORTED for a file system that, unlike the cluster's default one, does not enforce
+   *     per-user permissions
    */
   FileSystem of(String user, Path path) throws IOException {
     URI uri = path.toUri();

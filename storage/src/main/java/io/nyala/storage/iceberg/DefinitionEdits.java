@@ -88,8 +88,9 @@ public final class DefinitionEdits {
   }
 
   /**
-   * Refuses to drop the source of a partition field, even of a former one. Older versions of
-   * Iceberg's library, such as the one in Hive 4.0, could not read the table afterwards.
+   * Refuses to drop a column that a current or former partition field is derived from. Older
+   * versions of Iceberg's library, such as the one in Hive 4.0, could not read the table
+   * afterwards.
    */
   private void requireNeverPartitionedBy(Table table, NestedField column) {
     Set<Integer> ids = TypeUtil.indexById(new Schema(column).asStruct()).keySet();
@@ -178,9 +179,10 @@ public final class DefinitionEdits {
   }
 
   /**
-   * Restores the name mapping if a schema change has given a mapped name to another field. The
-   * library does that when a new or renamed column takes a former name (MappingUtil.update). The
-   * column would then show the values that imported files have for another column.
+   * Restores the name mapping if a schema change has given a mapped name to another field.
+   * Iceberg's library reassigns the name when a new or renamed column takes another column's former
+   * name (MappingUtil.update). The column would then show the values that imported files have for
+   * another column.
    */
   private static void keepMappedNames(Table before, Transaction transaction) {
     String old = before.properties().get(TableProperties.DEFAULT_NAME_MAPPING);
@@ -202,7 +204,7 @@ public final class DefinitionEdits {
                     && mapping.find(field.id()).names().containsAll(field.names()));
   }
 
-  /** Replaces the partitioning of new rows. Existing files keep theirs. */
+  /** Sets the partition spec for future writes. Existing files keep their old partitioning. */
   public void setPartitioning(List<PartitionTransform> transforms) {
     edit.run(
         table -> {
@@ -229,9 +231,10 @@ public final class DefinitionEdits {
   }
 
   /**
-   * Sets properties, and removes those whose value is null. Callers have checked them with {@link
-   * IcebergProperties}. Tags are stored only in the metastore. They are also removed from the
-   * metadata file, from where a commit by another engine would copy their old values back.
+   * Sets table properties, and removes the properties whose value is null. Callers have checked the
+   * changes with {@link IcebergProperties}. Security tags are stored only in the metastore. This
+   * method removes them from the metadata file, because a commit by another engine would copy their
+   * old values from that file back to the metastore.
    */
   public void changeProperties(Map<String, ? extends @Nullable String> changes) {
     edit.run(

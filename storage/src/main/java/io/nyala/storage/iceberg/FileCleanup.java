@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class FileCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(FileCleanup.class);
 
-  /** Largest number of old files that the search for orphans keeps in memory. */
+  /** Largest number of file paths that {@link #deleteOrphans} holds in memory. */
   private static final int MAX_LISTED_FILES = 2_000_000;
 
   /** The id that Iceberg's metadata uses for "no snapshot". */
@@ -63,7 +63,9 @@ public final class FileCleanup {
     expire((table, update) -> {});
   }
 
-  /** Works as {@link #expireByProperties}, but keeps at least a number of snapshots. */
+  /**
+   * Expires snapshots like {@link #expireByProperties}, but keeps at least {@code count} of them.
+   */
   public void expireRetainingLast(int count) {
     expire((table, update) -> update.retainLast(count));
   }
@@ -87,7 +89,10 @@ public final class FileCleanup {
         });
   }
 
-  /** Works as {@link #expireByIds} for the snapshots between two times, both included. */
+  /**
+   * Expires the snapshots created between two times, both inclusive. Fails if a branch or tag
+   * refers to one of these snapshots.
+   */
   public void expireBetween(Instant from, Instant to) {
     expire(
         (table, update) -> {
@@ -108,8 +113,9 @@ public final class FileCleanup {
           Collection<String> unused = new ConcurrentLinkedQueue<>();
           ExpireSnapshots update = table.expireSnapshots().deleteWith(unused::add);
           if (table.currentSnapshot() != null) {
-            // Naming any id makes the library compare all snapshots to find unused files
-            // (RemoveSnapshots). Its quicker method misses files that a retained snapshot removed.
+            // Expiring an explicit id, even an unused one, makes Iceberg (RemoveSnapshots) compare
+            // all snapshots to find unused files. Iceberg's faster, incremental cleanup misses the
+            // files that a retained snapshot removed.
             update.expireSnapshotId(NO_SNAPSHOT_ID);
           }
           selection.accept(table, update);
@@ -134,12 +140,15 @@ public final class FileCleanup {
                 "Its location is inside the directory of another table, whose files would look like orphans");
           }
           Map<String, String> orphans = listOldFiles(owned, olderThan);
-          table.refresh(); // to include the commits that were made during the listing
+          // Refresh, so that the files of commits made during the listing are not taken for
+          // orphans.
+          table.refresh();
           forEachUsedFile(
               table,
               location -> {
-                // Fails for a file outside of the table's directories. Such a path could be
-                // another name of a listed file.
+                // newInputFile throws if the file is outside of the table's directories. Stop in
+                // that case: the path could be an alias of a listed file, which would then be
+                // deleted as an orphan.
                 var unused = table.io().newInputFile(location);
                 orphans.remove(pathOf(location));
               });
@@ -148,7 +157,10 @@ public final class FileCleanup {
         });
   }
 
-  /** Returns the locations of the files by their paths without scheme and authority. */
+  /**
+   * Lists the table's files that were last modified before {@code olderThan}. Maps each file's path
+   * (without scheme and authority) to its full location.
+   */
   private Map<String, String> listOldFiles(OwnedFiles owned, Instant olderThan) {
     HdfsAccess hdfs = edit.catalog().tables().hdfs().as(edit.caller().hdfsUser());
     Map<String, String> files = new HashMap<>();
@@ -187,7 +199,7 @@ public final class FileCleanup {
   private void forEachUsedFile(BaseTable table, Consumer<String> action) {
     TableMetadata metadata = table.operations().current();
     action.accept(metadata.metadataFileLocation());
-    // Readers that open the table by its directory need this file.
+    // Keep the version hint: engines that open the table by its directory need it.
     action.accept(table.operations().metadataFileLocation("version-hint.text"));
     metadata.previousFiles().forEach(previous -> action.accept(previous.file()));
     metadata.statisticsFiles().forEach(file -> action.accept(file.path()));
@@ -264,7 +276,9 @@ public final class FileCleanup {
     return new OwnedFiles(location, nested, isInsideOtherTable);
   }
 
-  /** Returns a location without scheme and authority, as one file system may have several names. */
+  /**
+   * Strips scheme and authority from a location, because one file system may have several names.
+   */
   private static String pathOf(String location) {
     return new Path(location).toUri().getPath();
   }

@@ -47,12 +47,12 @@ import org.apache.iceberg.types.Types.NestedField;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the data files of one scan with their delete files. The library reads the manifests, leaves
- * out what the conditions exclude, and chooses delete files by sequence number and partition. Used
- * once, by one thread.
+ * Finds the data files of one scan and the delete files that apply to them. Iceberg's library reads
+ * the manifests, skips the files that the scan's conditions exclude, and matches delete files to
+ * data files by sequence number and partition. An instance is used once, by one thread.
  */
 final class FilePlanner {
-  /** Largest number of data files and references to delete files in one scan. */
+  /** Limit for one scan on the number of data files plus the delete files of each data file. */
   private static final int MAX_FILES = 1_000_000;
 
   private final IcebergSnapshot snapshot;
@@ -62,12 +62,15 @@ final class FilePlanner {
   private final TablePlaces places;
   private final @Nullable NameMapping mapping;
 
-  /** The fields without parts that are read, for the scan or for equality deletes, by id. */
+  /** The primitive fields that the scan or its equality deletes read, by field id. */
   private final Map<Integer, NestedField> leaves = new HashMap<>();
 
   private final Map<Integer, Literal> defaults = new HashMap<>();
 
-  /** The library passes the same object for a delete file of several data files. */
+  /**
+   * Converted delete files. Keyed by identity, because Iceberg returns the same object each time a
+   * delete file applies to another data file.
+   */
   private final IdentityHashMap<DeleteFile, Delete> deletes = new IdentityHashMap<>();
 
   FilePlanner(IcebergSnapshot snapshot, ScanSpec scan, HdfsAccess hdfs, FileStatuses statuses) {
@@ -135,7 +138,8 @@ final class FilePlanner {
         new ChosenState(snapshot, new MetadataFiles(hdfs, places))
             .newScan()
             .filter(filter)
-            // else the bounds of a delete file's other columns could exclude it
+            // Otherwise Iceberg could skip a needed delete file because of the bounds of its
+            // non-key columns.
             .ignoreResiduals()
             .planWith(threads)
             .planFiles()) {
@@ -154,7 +158,10 @@ final class FilePlanner {
     return tasks;
   }
 
-  /** Checks that a file may be read, and notes the normal form of its path and its length. */
+  /**
+   * Checks that a file may be read. Adds its normalized path to {@code paths} and its length to
+   * {@code lengths}.
+   */
   private void note(ContentFile<?> file, Map<String, String> paths, Map<String, Long> lengths) {
     if (file.keyMetadata() != null) {
       throw IcebergErrors.notSupported(places.table(), "it has files that Iceberg has encrypted");
@@ -173,7 +180,9 @@ final class FilePlanner {
     };
   }
 
-  /** Notes that a column is read, and returns its ids. */
+  /**
+   * Records that a column is read, and returns the field ids of the column and its nested fields.
+   */
   private FieldId read(NestedField column) {
     noteLeaves(column);
     return IcebergTypes.id(column, mapping);
@@ -190,8 +199,9 @@ final class FilePlanner {
   }
 
   /**
-   * Returns the values of columns that the file may lack. By the specification ("Column
-   * Projection"), the value of an identity partition comes before an initial default.
+   * Returns the values to use for columns that are missing from the file, by field id. An identity
+   * partition value takes precedence over an initial default (Iceberg specification, "Column
+   * Projection").
    */
   private Map<Integer, Literal> constants(FileScanTask task) {
     Map<Integer, Literal> constants = new HashMap<>(defaults);
@@ -221,7 +231,10 @@ final class FilePlanner {
         : new IcebergFile.PositionDeletes(file, format(delete));
   }
 
-  /** Finds a column of equality deletes. If it was dropped, the last schema that had it counts. */
+  /**
+   * Returns the key column of an equality delete for a field id. A dropped column is looked up in
+   * the newest schema that contains it.
+   */
   private DeleteKey key(int id) {
     NestedField field = snapshot.schema().asStruct().field(id);
     List<Schema> schemas = snapshot.metadata().schemas();
@@ -244,8 +257,9 @@ final class FilePlanner {
   }
 
   /**
-   * Shows a state of a table to the library as the current one. The library's own time travel binds
-   * conditions by name to a schema of its choice, which after a rename can be another column.
+   * A table that presents the chosen snapshot and schema to Iceberg's library as the current ones.
+   * The library's own time travel is not used: it resolves column names in a schema that it selects
+   * itself, so after a rename a condition could apply to the wrong column.
    */
   @SuppressWarnings("serial") // never serialized
   private static final class ChosenState extends BaseTable {
@@ -280,7 +294,10 @@ final class FilePlanner {
     }
   }
 
-  /** Lends the coordinator's threads to the library, which otherwise starts a pool of its own. */
+  /**
+   * Adapts the coordinator's executor to the ExecutorService that Iceberg's library requires.
+   * Without it, the library would start its own thread pool.
+   */
   static final class BorrowedThreads extends AbstractExecutorService {
     private final Executor executor;
 

@@ -25,8 +25,8 @@ final class FileStatuses {
   private static final int MAX_FILES = 200_000;
 
   /**
-   * If at least this many files of a directory are needed, the directory is listed instead of each
-   * file.
+   * If at least this many files of a directory are needed, one directory listing replaces the calls
+   * for the single files.
    */
   private static final int MIN_FILES_TO_LIST_DIRECTORY = 32;
 
@@ -38,7 +38,7 @@ final class FileStatuses {
   }
 
   /**
-   * Returns the files by path.
+   * Looks up the attributes of the given files, and returns them by path.
    *
    * @param lengths the length that the metadata records, for each path in normal form
    * @throws NyalaException STALE_SNAPSHOT if a file is missing, CORRUPT_FILE if it has another

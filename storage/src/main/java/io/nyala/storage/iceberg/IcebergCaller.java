@@ -3,7 +3,7 @@ package io.nyala.storage.iceberg;
 import io.nyala.spi.session.CancellationToken;
 
 /**
- * The statement that changes an Iceberg table.
+ * Identifies the statement that changes an Iceberg table, and the user for its file access.
  *
  * @param hdfsUser the user as whom files are read, written and deleted; empty for the service's own
  *     user

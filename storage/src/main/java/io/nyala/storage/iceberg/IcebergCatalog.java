@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens and creates Iceberg tables as objects of Iceberg's library, whose commits go to the
- * metastore. Callers have authorized the change. Thread-safe; blocks on the metastore and on HDFS.
+ * Opens and creates Iceberg tables. Returns {@link Table} objects of Iceberg's library that commit
+ * to the Hive metastore. Callers have authorized the change. Thread-safe; blocks on the metastore
+ * and on HDFS.
  *
  * <p>Rules for callers:
  *
@@ -79,7 +80,7 @@ public final class IcebergCatalog {
   }
 
   /**
-   * Returns a table for work that no client can cancel.
+   * Loads a table for an operation that cannot be cancelled.
    *
    * @param hdfsUser the user as whom files are accessed; empty for the service's own user
    */
@@ -89,7 +90,7 @@ public final class IcebergCatalog {
   }
 
   /**
-   * Returns a table in the state that the metastore has now.
+   * Loads the current state of a table from the metastore.
    *
    * @throws NyalaException TABLE_NOT_FOUND; STALE_SNAPSHOT if it is no Iceberg table; the errors of
    *     {@link IcebergTables#open}
@@ -99,8 +100,9 @@ public final class IcebergCatalog {
   }
 
   /**
-   * Returns a table whose commits also add tags to its columns, in the same call to the metastore.
-   * A separate call could undo the commit of another writer.
+   * Loads a table and arranges for its commits to add security tags to columns. Each commit stores
+   * the tags in its own metastore call, because a separate call could undo the commit of another
+   * writer.
    *
    * @param addedTags the tags by the name of their column
    */
@@ -118,7 +120,8 @@ public final class IcebergCatalog {
   }
 
   /**
-   * Returns the operations of an existing table.
+   * Opens an existing table, and returns the object through which Iceberg reads and commits its
+   * metadata.
    *
    * @param parameterEdit changes the table's parameters in the metastore together with each commit
    */
@@ -145,8 +148,8 @@ public final class IcebergCatalog {
    * Begins the creation of a table. Nothing is written or registered before the transaction
    * commits; the commit fails with TABLE_EXISTS if the name is in use.
    *
-   * @param table its partition columns become the last columns and partition the table by their
-   *     values. Its storage format, buckets and skew are ignored
+   * @param table the definition. Its partition columns become the last columns of the schema and
+   *     identity partition fields. Its storage format, buckets and skew are ignored
    * @param transforms the entries of PARTITIONED BY SPEC
    * @throws NyalaException NOT_SUPPORTED for a type that Iceberg does not have; SEMANTIC_ERROR for
    *     a transform that does not fit its column
@@ -206,7 +209,8 @@ public final class IcebergCatalog {
     // Without this property, commits of Spark remove the storage handler that Hive needs.
     properties.putIfAbsent(TableProperties.ENGINE_HIVE_ENABLED, "true");
     if (!"1".equals(properties.get(TableProperties.FORMAT_VERSION))) {
-      // Hive's default differs from Iceberg's (HiveIcebergMetaHook).
+      // Hive defaults to merge-on-read (HiveIcebergMetaHook), whereas Iceberg defaults to
+      // copy-on-write.
       for (String mode :
           List.of(
               TableProperties.DELETE_MODE,
@@ -222,7 +226,7 @@ public final class IcebergCatalog {
       IcebergCaller caller, NewTable table, TableMetadata metadata, String metadataFile) {
     Map<String, String> declared = new HashMap<>(table.parameters());
     declared.keySet().removeIf(name -> !MetastoreEntry.isMetastoreOnly(name));
-    // The metastore would move the directory of a table with this parameter when it is renamed.
+    // If a table has this parameter, the metastore moves its directory when the table is renamed.
     declared.remove("TRANSLATED_TO_EXTERNAL");
     declared.put("storage_handler", MetastoreEntry.STORAGE_HANDLER);
     caller.cancellation().preventCancellation();
@@ -245,8 +249,8 @@ public final class IcebergCatalog {
   }
 
   /**
-   * Returns the error that a client sees for a failed change of a table. Texts of the library go
-   * only to the log, because they may quote partition values and paths.
+   * Returns the error that a client sees for a failed change of a table. Messages from Iceberg's
+   * library are only logged, because they may quote partition values and paths.
    */
   public static NyalaException translate(TableName table, RuntimeException failure) {
     if (failure instanceof CommitStateUnknownException) {

@@ -42,14 +42,15 @@ import org.apache.iceberg.mapping.NameMappingParser;
 import org.apache.iceberg.types.Types.NestedField;
 
 /**
- * Converts a plain ORC, Parquet or Avro table into an Iceberg table whose first snapshot has the
- * existing files. No file is moved or rewritten. The manifests get row counts but no bounds,
- * because the statistics in files of unknown writers cannot be trusted. Used once.
+ * Converts a plain (non-Iceberg) ORC, Parquet or Avro table into an Iceberg table. The first
+ * snapshot refers to the existing files; no file is moved or rewritten. The manifests get row
+ * counts but no column bounds, because statistics from unknown writers cannot be trusted. An
+ * instance performs one conversion.
  */
 public final class IcebergConversion {
   /**
-   * The directory for the first metadata files. Its name is hidden, so that the plain table does
-   * not read them as data, neither during the conversion nor after a failed one.
+   * The directory for the first metadata files. The leading underscore hides it, so queries on the
+   * original table do not read these files as data, during the conversion or after a failed one.
    */
   private static final String METADATA_DIRECTORY = "_metadata";
 
@@ -74,7 +75,7 @@ public final class IcebergConversion {
   /**
    * A plain table with all its files.
    *
-   * @param files parallel to {@code partitions}
+   * @param files the files of each partition, in the order of {@code partitions}
    */
   public record Source(
       TableSnapshot table, List<PartitionSnapshot> partitions, List<List<DataFile>> files) {}
@@ -86,7 +87,7 @@ public final class IcebergConversion {
   }
 
   /**
-   * Checks what can be checked without listing files.
+   * Checks that the table's definition permits a conversion. Does not look at its files.
    *
    * @throws NyalaException NOT_SUPPORTED
    */
@@ -244,7 +245,10 @@ public final class IcebergConversion {
     return (spec.isPartitioned() ? entry.withPartition(values) : entry).build();
   }
 
-  /** An Avro table fills a missing column with its default value, but Iceberg would read NULL. */
+  /**
+   * Checks that an Avro file contains every column of the table. An Avro table returns a missing
+   * column's default value, but Iceberg would return NULL.
+   */
   private void requireAllColumns(TableSnapshot table, FileSchema file) {
     for (Column column : table.columns()) {
       if (file.fields().stream().noneMatch(field -> field.name().equalsIgnoreCase(column.name()))) {
@@ -263,8 +267,8 @@ public final class IcebergConversion {
   }
 
   /**
-   * Makes the table an Iceberg table in one call. Its partitions stay in the metastore for now, so
-   * that the table has all its rows whether or not the call succeeds.
+   * Turns the metastore entry into an Iceberg table with a single metastore call. The partitions
+   * are removed only later, so no rows are lost whether or not this call succeeds.
    */
   private void register(TableMetadata metadata, String file, Map<String, String> properties) {
     Table table = catalog.loadEntry(name);

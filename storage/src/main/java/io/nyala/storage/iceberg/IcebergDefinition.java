@@ -17,15 +17,16 @@ import org.apache.iceberg.TableMetadata;
  * The parts of an Iceberg table's definition that only its metadata file has.
  *
  * @param partitioning how new rows are partitioned
- * @param columnsOfAllVersions one column for each name in any schema of the table. Old snapshots
- *     and partitions show values under these names. The types are always STRING
+ * @param columnsOfAllVersions the column names from all past and present schemas, because old
+ *     snapshots and partitions expose values under former names. The type of each entry is STRING,
+ *     whatever the real type
  */
 public record IcebergDefinition(
     int formatVersion, List<PartitionTransform> partitioning, List<Column> columnsOfAllVersions) {
-  /** The class that follows STORED BY in Hive. */
+  /** The name of Hive's storage handler class for Iceberg, as written after STORED BY. */
   public static final String STORAGE_HANDLER = MetastoreEntry.STORAGE_HANDLER;
 
-  /** The classes that the metastore names for an Iceberg table. */
+  /** The input format, output format and SerDe that the metastore stores for an Iceberg table. */
   public static final StorageFormat FORMAT = MetastoreEntry.FORMAT;
 
   /** Matches the names of transforms in Iceberg's specification, such as {@code bucket[8]}. */
@@ -50,7 +51,10 @@ public record IcebergDefinition(
             .toList());
   }
 
-  /** Leaves out the transform {@code void}, which marks a removed field in format version 1. */
+  /**
+   * Returns the transforms of the current partition spec. Omits {@code void}, which marks a removed
+   * field in format version 1.
+   */
   private static List<PartitionTransform> partitioning(TableMetadata metadata) {
     List<PartitionTransform> transforms = new ArrayList<>();
     for (PartitionField field : metadata.spec().fields()) {

@@ -12,8 +12,8 @@ import org.apache.iceberg.exceptions.ValidationException;
 
 /**
  * Runs one ALTER TABLE or TRUNCATE on an Iceberg table. If another writer commits first, the change
- * is computed again from the new metadata. Errors quote Iceberg's library, so the user must be
- * permitted to read the whole table.
+ * is computed again from the new metadata. Errors include messages from Iceberg's library, which
+ * can reveal the table's contents, so the user must be permitted to read the whole table.
  */
 public final class IcebergEdit {
   private static final int MAX_ATTEMPTS = 10;
@@ -28,12 +28,12 @@ public final class IcebergEdit {
     this.name = name;
   }
 
-  /** Returns the changes of columns, partitioning and properties. */
+  /** Returns the operations that change columns, partitioning and properties. */
   public DefinitionEdits definition() {
     return new DefinitionEdits(this);
   }
 
-  /** Returns the changes of branches, tags and the current snapshot. */
+  /** Returns the operations that change branches, tags and the current snapshot. */
   public SnapshotEdits snapshots() {
     return new SnapshotEdits(this);
   }
@@ -55,7 +55,10 @@ public final class IcebergEdit {
     return name;
   }
 
-  /** Loads the table and passes it to work that commits at most once. */
+  /**
+   * Loads the table and passes it to {@code work}, which must commit at most once. Repeats both
+   * steps if the commit conflicts with another writer.
+   */
   void run(Consumer<BaseTable> work) {
     run(parameters -> {}, work);
   }

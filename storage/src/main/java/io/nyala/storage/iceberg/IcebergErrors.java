@@ -21,7 +21,7 @@ final class IcebergErrors {
    * Translates a failure of the Iceberg library. The original message goes to the log only, because
    * it may quote names and values of the metadata.
    *
-   * @param what the files that were read
+   * @param what describes the files that could not be read, such as "the manifests"
    */
   static NyalaException of(TableName table, String what, Exception failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

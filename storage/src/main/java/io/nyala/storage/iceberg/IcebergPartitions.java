@@ -24,8 +24,8 @@ public final class IcebergPartitions {
 
   /**
    * Returns the sorted names of the partitions that have data files, such as {@code
-   * region=eu/time_day=2026-01-31}. Values are URL-encoded. Each file counts with the partitioning
-   * with which it was written. Blocks on HDFS.
+   * region=eu/time_day=2026-01-31}. Values are URL-encoded. A name follows the partition spec with
+   * which its files were written. Blocks on HDFS.
    */
   public static SortedSet<String> names(IcebergSnapshot state, HdfsAccess hdfs) {
     SortedSet<String> names = new TreeSet<>();

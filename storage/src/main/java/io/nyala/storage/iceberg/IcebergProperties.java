@@ -19,8 +19,8 @@ public final class IcebergProperties {
   public static final String FORMAT_VERSION = TableProperties.FORMAT_VERSION;
 
   /**
-   * Properties, in lower case, that decide which files or columns are read, where files are
-   * written, or which classes and keys other engines load.
+   * Properties that statements may not change, in lower case. They control which files or columns
+   * are read, where files are written, or which classes and keys other engines load.
    */
   private static final Set<String> PROTECTED_NAMES =
       Set.of(
@@ -41,7 +41,7 @@ public final class IcebergProperties {
   private static final List<String> ROW_CHANGE_MODES = List.of("copy-on-write", "merge-on-read");
   private static final List<String> BOOLEANS = List.of("true", "false");
 
-  /** The permitted values, in lower case, of the properties that have a fixed list of them. */
+  /** For each property with a fixed set of values, these values in lower case. */
   private static final Map<String, List<String>> PERMITTED_VALUES =
       Map.of(
           FORMAT_VERSION,
@@ -64,8 +64,8 @@ public final class IcebergProperties {
           BOOLEANS);
 
   /**
-   * Properties that the library parses as numbers during a commit. With another value, no commit
-   * would succeed any more, not even the one that corrects the value.
+   * Prefixes of the properties that Iceberg parses as numbers during a commit. A non-numeric value
+   * would make every later commit fail, including the commit that corrects it.
    */
   private static final List<String> NUMERIC_PREFIXES =
       List.of(
@@ -121,7 +121,8 @@ public final class IcebergProperties {
           if (permitted != null && !permitted.contains(value.toLowerCase(Locale.ROOT))) {
             throw invalidValue(table, name, value, "one of " + String.join(", ", permitted));
           }
-          // only ages are parsed as 64-bit numbers
+          // Iceberg parses the "-age-ms" properties as long and the other numeric properties as
+          // int.
           String number = name.endsWith("-age-ms") ? "[0-9]{1,18}" : "[0-9]{1,9}";
           if (NUMERIC_PREFIXES.stream().anyMatch(name::startsWith) && !value.matches(number)) {
             throw invalidValue(table, name, value, "a whole number");

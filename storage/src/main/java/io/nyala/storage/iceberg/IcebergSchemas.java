@@ -47,7 +47,7 @@ final class IcebergSchemas {
     return new Schema(fields);
   }
 
-  /** Returns the type of a column, as {@link #schema} does. */
+  /** Converts the type of one column by the same rules as {@link #schema}. */
   static Type type(Column column) {
     return new IcebergSchemas().convert(column.name(), column.type());
   }

@@ -64,7 +64,8 @@ public final class IcebergSnapshot {
       return new IcebergSnapshot(source, metadata, metadata.currentSnapshot(), metadata.schema());
     }
     Snapshot snapshot = snapshot(table, metadata, id);
-    // early writers did not record the schema of a snapshot
+    // Early Iceberg writers did not record a snapshot's schema id. Use the current schema in that
+    // case.
     Integer schema = snapshot.schemaId();
     return new IcebergSnapshot(
         source,
@@ -104,7 +105,10 @@ public final class IcebergSnapshot {
             + ". It may have expired; choose another version");
   }
 
-  /** Returns the columns of this state. Those of types that SQL lacks have an unsupported type. */
+  /**
+   * Returns the columns of this state. A column whose Iceberg type has no SQL equivalent gets the
+   * type UNSUPPORTED.
+   */
   public List<Column> columns() {
     return columns;
   }
@@ -119,7 +123,10 @@ public final class IcebergSnapshot {
                     .equalsIgnoreCase(metadata.schema().findColumnName(field.getKey())));
   }
 
-  /** Returns the writer's totals. The number of rows includes those of delete files. */
+  /**
+   * Returns the row count and size from the snapshot's summary. The row count includes rows that
+   * delete files have removed.
+   */
   public TableStatistics statistics() {
     return new TableStatistics(
         total(SnapshotSummary.TOTAL_RECORDS_PROP),
@@ -137,7 +144,10 @@ public final class IcebergSnapshot {
         : OptionalLong.empty();
   }
 
-  /** Returns what the analysis of a write depends on. */
+  /**
+   * Returns what the planner needs to analyze a write: the partitioning, and whether the format
+   * version is at least 3.
+   */
   public IcebergLayout layout() {
     return new IcebergLayout(
         WriteRules.partitioning(metadata.spec(), schema), metadata.formatVersion() >= 3);
@@ -158,7 +168,7 @@ public final class IcebergSnapshot {
     return metadata;
   }
 
-  /** Returns null if nothing was ever written to the table. */
+  /** Returns the snapshot, or null if nothing was ever written to the table. */
   public @Nullable Snapshot snapshot() {
     return snapshot;
   }

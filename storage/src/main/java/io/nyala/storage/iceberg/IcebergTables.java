@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the metadata of the Iceberg tables that the metastore registers. The metastore has only the
- * path of the newest metadata file, which every commit replaces. Metadata files and manifests never
- * change, so the results are cached. One instance for each coordinator. Thread-safe; blocks on
- * HDFS.
+ * Reads the metadata of Iceberg tables that are registered in the metastore. The metastore stores
+ * only the path of the newest metadata file, and every commit replaces that path. Metadata files
+ * and manifests never change, so their contents are cached. Each coordinator has one instance.
+ * Thread-safe; blocks on HDFS.
  */
 public final class IcebergTables {
   /** The table parameter with the path of the current metadata file. */
@@ -47,7 +47,10 @@ public final class IcebergTables {
   private static final int MAX_CACHED_FILES = 200_000;
   private static final int CONCURRENT_CALLS = 8;
 
-  /** One content of a metadata file, as one user may read it for one table. */
+  /**
+   * Cache key of a parsed metadata file. Length and modification time identify the file's version.
+   * User and table directories are part of the key because they determine what may be read.
+   */
   record MetadataKey(String user, TablePlaces places, String path, long length, long modified) {}
 
   private record ScanKey(
@@ -68,7 +71,9 @@ public final class IcebergTables {
       new RecentValues<>(MAX_CACHED_FILES);
 
   /**
-   * @param executor reads several manifests at a time; bounded, its threads block
+   * Creates the reader with empty caches.
+   *
+   * @param executor a bounded pool for reading manifests in parallel; its threads block on HDFS
    */
   public IcebergTables(
       HdfsAccess hdfs, Locations locations, StorageConfig config, Executor executor) {
@@ -80,8 +85,9 @@ public final class IcebergTables {
   }
 
   /**
-   * Returns the current columns, which the metastore need not have. Empty if the service's own user
-   * cannot read the metadata: such a table can still be described and dropped.
+   * Returns the current columns from the metadata file; the metastore's columns may be outdated.
+   * Returns empty if the service's own user cannot read the metadata, so that the table can still
+   * be described and dropped.
    */
   public Optional<List<Column>> columns(TableSnapshot table) {
     try {
@@ -96,7 +102,7 @@ public final class IcebergTables {
   }
 
   /**
-   * Returns one state of a table.
+   * Reads a table's metadata, and returns the snapshot and schema of the requested version.
    *
    * @param user the user as whom files are read; empty for the service's own user
    * @throws NyalaException ACCESS_DENIED if the metadata file is outside of the table's
@@ -133,7 +139,9 @@ public final class IcebergTables {
     }
   }
 
-  /** Reads a metadata file. The limit applies to its size after decompression. */
+  /**
+   * Reads a metadata file as JSON. {@link #MAX_METADATA_BYTES} limits its size after decompression.
+   */
   private String text(MetadataKey key) throws IOException {
     boolean compressed = Codec.fromFileName(key.path()) == Codec.GZIP;
     MetadataFiles files = new MetadataFiles(hdfs.as(key.user()), key.places());
@@ -149,7 +157,7 @@ public final class IcebergTables {
   }
 
   /**
-   * Returns a table that describes a table.
+   * Returns one of Iceberg's metadata tables, such as {@code snapshots}, for the given table.
    *
    * @param name in lower case
    * @throws NyalaException NOT_SUPPORTED if there is none of this name
@@ -170,7 +178,8 @@ public final class IcebergTables {
     }
     try {
       if (!user.isEmpty()) {
-        asUser.requireReadable(path); // the cache may have what the user could read before
+        // Check on every call: the user may have lost the permission since the metadata was cached.
+        asUser.requireReadable(path);
       }
     } catch (IOException e) {
       throw HdfsAccess.failed("read", path, e);
@@ -182,7 +191,7 @@ public final class IcebergTables {
   /**
    * Returns the files that may have rows for a scan, ordered by path.
    *
-   * @param scan has the columns of {@code snapshot}
+   * @param scan must have been planned for the columns of {@code snapshot}
    * @throws NyalaException ACCESS_DENIED if a manifest, data file or delete file is outside of the
    *     table's directories
    */
@@ -251,7 +260,7 @@ public final class IcebergTables {
   }
 
   private static long weight(List<ScannedFile> files) {
-    // the key is heavy too: its conditions may have long lists of values
+    // Add a fixed weight for the cache key, whose conditions may contain long lists of values.
     return MAX_CACHED_FILES / 1_000
         + files.stream().mapToLong(file -> 1L + file.rows().deletes().size()).sum();
   }
@@ -268,7 +277,10 @@ public final class IcebergTables {
     return shared;
   }
 
-  /** Forgets the files of all tables. Called for REFRESH and before a query is planned again. */
+  /**
+   * Clears the cached file lists and file attributes of all tables. Called for REFRESH and before a
+   * query is planned again.
+   */
   public void invalidate() {
     scans.clear();
     statuses.clear();

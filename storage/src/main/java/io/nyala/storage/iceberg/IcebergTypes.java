@@ -54,7 +54,10 @@ public final class IcebergTypes {
     return field.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the SQL type; an {@link UnsupportedType} if the type or a part of it has none. */
+  /**
+   * Returns the SQL type for an Iceberg type, or an {@link UnsupportedType} if the type or one of
+   * its nested types has no SQL equivalent.
+   */
   public static DataType of(Type type) {
     try {
       return switch (type.typeId()) {
@@ -91,7 +94,7 @@ public final class IcebergTypes {
     return instant ? DataType.TIMESTAMPLOCALTZ : DataType.TIMESTAMP;
   }
 
-  /** Spells a type that SQL does not have. */
+  /** Returns the display name of a type that has no SQL equivalent. */
   private static String text(Type type) {
     return switch (type.typeId()) {
       case LIST -> "array<" + of(type.asListType().elementType()).hiveName() + ">";
@@ -109,7 +112,10 @@ public final class IcebergTypes {
     };
   }
 
-  /** Returns what identifies a field and its parts in files. */
+  /**
+   * Returns the field ids and mapped names by which readers find a field and its nested fields in
+   * data files.
+   */
   static FieldId id(NestedField field, @Nullable NameMapping mapping) {
     MappedField mapped = mapping == null ? null : mapping.find(field.fieldId());
     return new FieldId(
@@ -126,7 +132,7 @@ public final class IcebergTypes {
   /**
    * Converts a partition value or a default value.
    *
-   * @param type a type without parts that SQL has
+   * @param type a primitive type that has an SQL equivalent
    * @param value in the library's internal form
    */
   static Literal literal(Type type, @Nullable Object value) {

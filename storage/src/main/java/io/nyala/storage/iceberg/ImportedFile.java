@@ -21,7 +21,10 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.iceberg.FileFormat;
 
-/** What a manifest and a name mapping need to know about one file of a plain table. */
+/**
+ * The format, row count and schema of a file whose table is being converted to Iceberg. The
+ * manifest and the name mapping are built from these values.
+ */
 record ImportedFile(FileFormat format, long rowCount, FileSchema schema) {
   /**
    * Reads the footer of an ORC or Parquet file, or all blocks of an Avro file.

@@ -13,14 +13,15 @@ import org.apache.iceberg.mapping.NameMapping;
 import org.apache.iceberg.types.Types.NestedField;
 
 /**
- * Builds the name mapping of a converted table. The files of a plain table have no field ids, and
- * its readers find columns by position or by name in any case. Iceberg's readers find them by the
- * exact names in the mapping. So each field is mapped to all names that it has in the files, such
- * as {@code _col0} in ORC files that Hive has written.
+ * Builds Iceberg's name mapping for a table that is converted from a plain (non-Iceberg) table. The
+ * plain table's files have no field ids, and Hive finds their columns by position or by
+ * case-insensitive name. Iceberg finds them by the exact names in the mapping. Each field is
+ * therefore mapped to every name that it has in the files, such as {@code _col0} in ORC files
+ * written by Hive.
  */
 final class ImportedNames {
   /**
-   * The fields of some files of the plain table.
+   * A schema that one or more files of the plain table have.
    *
    * @param isPositional whether the plain table finds columns in these files by position. Fields of
    *     structs are always found by name
@@ -30,7 +31,10 @@ final class ImportedNames {
   /** Receives a field of the table and the file's fields at the same level of nesting. */
   private interface MatchVisitor {
     /**
-     * @param position index in {@code candidates} that the plain table reads; -1 for none
+     * Visits one field of the table.
+     *
+     * @param position index of the candidate that the plain table reads for {@code field}; -1 for
+     *     none
      */
     void visit(NestedField field, List<FileField> candidates, int position);
   }
@@ -40,7 +44,7 @@ final class ImportedNames {
   private ImportedNames() {}
 
   /**
-   * Returns the mapping with which every column keeps its values.
+   * Returns a mapping under which every column returns the same values as before the conversion.
    *
    * @param columns the columns that the files store, without partition columns
    * @throws IllegalArgumentException with a reason for the user if no such mapping exists
@@ -115,6 +119,8 @@ final class ImportedNames {
   }
 
   /**
+   * Builds the mapping entries for the fields of one nesting level.
+   *
    * @param areNamed false for the element of a list and the key and value of a map, whose names in
    *     a mapping are fixed
    */

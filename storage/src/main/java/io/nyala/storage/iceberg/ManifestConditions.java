@@ -106,7 +106,10 @@ final class ManifestConditions extends PushedConditions<Expression> {
     return negated ? Expressions.notIn(name, values) : Expressions.in(name, values);
   }
 
-  /** Returns a literal in the library's form; null if it must not be used. */
+  /**
+   * Converts a literal to Iceberg's representation. Returns null if it is not safe to skip files by
+   * this literal.
+   */
   private static @Nullable Object toIcebergValue(Type type, Object literal) {
     return switch (type.typeId()) {
       case BOOLEAN -> literal instanceof Boolean ? literal : null;
@@ -125,8 +128,9 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   /**
-   * Returns whether a literal is a number far from the ends of its type, where the library would
-   * overflow when it adds 1 or truncates.
+   * Returns whether a literal is an integer strictly between {@code -limit} and {@code limit}.
+   * Iceberg adds 1 to literals and truncates them, which would overflow near the limits of their
+   * type.
    */
   private static boolean isWithin(Object literal, long limit) {
     return literal instanceof Long number && number > -limit && number < limit;

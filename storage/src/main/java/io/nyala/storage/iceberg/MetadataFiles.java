@@ -13,7 +13,7 @@ import org.apache.iceberg.io.SeekableInputStream;
  * Gives the Iceberg library read-only access to the files of one table, as one user. Files outside
  * the table's permitted directories are rejected. Thread-safe.
  */
-@SuppressWarnings("serial") // FileIO is serializable for other engines
+@SuppressWarnings("serial") // FileIO extends Serializable, but this class is never serialized.
 final class MetadataFiles implements FileIO {
   private final HdfsAccess hdfs;
   private final TablePlaces places;

@@ -48,7 +48,10 @@ public final class MetastoreCommits {
   private final boolean isAlwaysConditional;
 
   /**
-   * @param isAlwaysConditional whether the expected metadata file is also sent under a lock
+   * Creates the committer.
+   *
+   * @param isAlwaysConditional whether the metastore is asked to check the expected metadata file
+   *     even when the writer holds the table's lock
    */
   public MetastoreCommits(
       MetastoreClient client,
@@ -101,7 +104,8 @@ public final class MetastoreCommits {
               caller.cancellation(),
               MetastoreLocks.LOCK_TIMEOUT_MILLIS);
     } catch (NyalaException e) {
-      // Without the wrapper, a broken connection would look like a commit of unknown outcome.
+      // Wrap the error to hide its Thrift cause. Callers would otherwise mistake a broken
+      // connection during locking for a commit of unknown outcome.
       throw new NyalaException(e.code(), String.valueOf(e.getMessage()), e);
     }
     try {
@@ -112,7 +116,7 @@ public final class MetastoreCommits {
   }
 
   /**
-   * One commit.
+   * A commit that replaces the metadata {@code base} with {@code next}.
    *
    * @param metadataFile the location of the file that contains {@code next}
    * @param normalizer converts the location of a file into the form that {@code base} has
@@ -141,7 +145,8 @@ public final class MetastoreCommits {
     }
     Map<String, String> parameters =
         MetastoreEntry.parameters(stored, commit.base(), commit.next(), commit.metadataFile());
-    parameters.remove("transient_lastDdlTime"); // the metastore then stores the present time
+    // Without this parameter, the metastore sets it to the current time.
+    parameters.remove("transient_lastDdlTime");
     parameterEdit.accept(parameters);
     table.setParameters(parameters);
     Map<String, String> condition =
@@ -162,8 +167,9 @@ public final class MetastoreCommits {
           || !String.valueOf(refusal.getMessage()).contains("types incompatible")) {
         throw e;
       }
-      // The metastore compares column types by position unless the table has Iceberg's serde
-      // (DefaultIncompatibleTableChangeHandler). Readers take the columns from the metadata file.
+      // Retry with the old columns. The metastore rejects type changes by column position unless
+      // the table has Iceberg's SerDe (DefaultIncompatibleTableChangeHandler). Outdated columns do
+      // no harm, because readers take the columns from the metadata file.
       table.getSd().setCols(storedColumns);
       alter(name, table, condition);
     }

@@ -39,7 +39,7 @@ final class MetastoreEntry {
           "org.apache.iceberg.mr.hive.HiveIcebergSerDe",
           Map.of());
 
-  /** Longest parameter value that the databases of all metastores can store. */
+  /** Maximum length of a parameter value that every metastore database can store. */
   private static final int MAX_VALUE_LENGTH = 32_672;
 
   /** Parameters, in lower case, that belong to the metastore and not to Iceberg's metadata. */
@@ -117,7 +117,8 @@ final class MetastoreEntry {
         next.sortOrder().isSorted() ? SortOrderParser.toJson(next.sortOrder()) : null);
     parameters.put(TableProperties.SNAPSHOT_COUNT, Integer.toString(next.snapshots().size()));
     describeSnapshot(next.currentSnapshot(), parameters);
-    // Hive would answer count(*), min and max from statistics that are marked as accurate.
+    // Clear the mark "statistics are accurate", or Hive would answer count(*), min and max from
+    // outdated statistics.
     parameters.remove(AccurateStatistics.PARAMETER);
     return parameters;
   }

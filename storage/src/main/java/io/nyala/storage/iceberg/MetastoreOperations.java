@@ -46,7 +46,9 @@ final class MetastoreOperations implements TableOperations {
   /** The step of a commit that makes a new metadata file the current one in the metastore. */
   interface Publisher {
     /**
-     * @param base null if the table was no Iceberg table before
+     * Makes {@code metadataFile} the current metadata file.
+     *
+     * @param base the metadata to replace; null for a new or converted table
      * @throws CommitFailedException if {@code base} is not the current metadata any more
      */
     void publish(@Nullable TableMetadata base, TableMetadata next, String metadataFile);
@@ -65,6 +67,8 @@ final class MetastoreOperations implements TableOperations {
   private volatile @Nullable TableMetadata current;
 
   /**
+   * Creates the operations without reading any metadata.
+   *
    * @param location the table's location in the metastore, in normal form
    */
   MetastoreOperations(
@@ -86,7 +90,7 @@ final class MetastoreOperations implements TableOperations {
     return location;
   }
 
-  /** Changes the name of the directory in the table's location that gets new metadata files. */
+  /** Sets the subdirectory of the table's location into which new metadata files are written. */
   void useMetadataDirectory(String directoryName) {
     metadataDirectory = directoryName;
   }
@@ -181,7 +185,7 @@ final class MetastoreOperations implements TableOperations {
       publisher.publish(base, next, file);
     } catch (NyalaException e) {
       if (!(e.getCause() instanceof TException cause)) {
-        throw e; // no change was sent
+        throw e; // The failure happened before the change was sent to the metastore.
       }
       boolean isPublished;
       try {
@@ -203,8 +207,8 @@ final class MetastoreOperations implements TableOperations {
   }
 
   /**
-   * Returns whether a metadata file is the table's current one, or whether a later commit has built
-   * on it.
+   * Returns whether a metadata file was committed: it is either the table's current metadata file
+   * or a predecessor of it.
    */
   private boolean isPublished(String file, TableMetadata content) {
     Optional<Table> entry = catalog.findEntry(name);
@@ -231,14 +235,18 @@ final class MetastoreOperations implements TableOperations {
     return history.contains(file);
   }
 
-  /** Deletes the files that have left the metadata log, if the table's properties ask for that. */
+  /**
+   * Deletes the metadata files that this commit dropped from the metadata log, if {@code
+   * write.metadata.delete-after-commit.enabled} is set.
+   */
   private void deleteOldMetadataFiles(TableMetadata base, TableMetadata next) {
     if (next.propertyAsBoolean(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false)) {
       String directory = metadataFileLocation(next, "");
       base.previousFiles().stream()
           .filter(entry -> !next.previousFiles().contains(entry))
           .map(TableMetadata.MetadataLogEntry::file)
-          // A forged log could name any file, for example one of a table below this table.
+          // Delete only in the metadata directory itself. A forged log could list any file, for
+          // example a file of another table in a subdirectory.
           .filter(file -> file.startsWith(directory) && file.indexOf('/', directory.length()) < 0)
           .filter(file -> file.endsWith(".metadata.json"))
           .forEach(this::deleteQuietly);
@@ -280,8 +288,9 @@ final class MetastoreOperations implements TableOperations {
   }
 
   /**
-   * Returns the provider of locations for new data files. It gets only selected properties, because
-   * others name a class to load or a directory outside of the table.
+   * Returns the provider of locations for new data files. The provider gets only selected table
+   * properties, because the other properties could make it load an arbitrary class or write outside
+   * of the table's location.
    */
   @Override
   public LocationProvider locationProvider() {
@@ -296,7 +305,10 @@ final class MetastoreOperations implements TableOperations {
     return LocationProviders.locationsFor(location, properties);
   }
 
-  /** Returns the directory that a property names, if it is below the table's location. */
+  /**
+   * Returns the directory configured in a table property; empty if it is unset or not below the
+   * table's location.
+   */
   private Optional<String> configuredDirectory(@Nullable TableMetadata metadata, String property) {
     String directory = metadata == null ? null : metadata.properties().get(property);
     try {

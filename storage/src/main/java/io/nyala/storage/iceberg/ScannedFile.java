@@ -12,7 +12,8 @@ import java.util.List;
 public record ScannedFile(DataFile file, StorageFormat.Kind format, IcebergFile rows) {
   /**
    * Returns whether the file may be read in several splits. A reader that begins in the middle of
-   * an Avro file does not know the numbers of its rows.
+   * an Avro file cannot determine row positions, which position deletes and some virtual columns
+   * need.
    */
   public boolean isSplittable(ScanSpec scan) {
     return format != StorageFormat.Kind.AVRO

@@ -29,7 +29,7 @@ public final class SnapshotEdits {
   }
 
   /**
-   * How long EXPIRE_SNAPSHOTS keeps a reference and its snapshots. Empty values mean that the
+   * How long EXPIRE_SNAPSHOTS keeps a branch or tag and its snapshots. Empty values mean that the
    * table's properties apply.
    *
    * @param minSnapshots the number of snapshots that a branch keeps at least
@@ -40,7 +40,7 @@ public final class SnapshotEdits {
       OptionalInt minSnapshots,
       Optional<Duration> maxSnapshotAge) {}
 
-  /** Creates a branch. In a table without snapshots, it begins with an empty snapshot. */
+  /** Creates a branch. In a table without snapshots, the branch begins with an empty snapshot. */
   public void createBranch(String name, TableVersion start, Retention retention) {
     edit.run(
         table -> {
@@ -94,23 +94,34 @@ public final class SnapshotEdits {
     edit.run(table -> table.manageSnapshots().rollbackTo(snapshotId).commit());
   }
 
-  /** Makes the newest ancestor that is older than a time the current snapshot. */
+  /**
+   * Rolls the table back to the newest ancestor of the current snapshot that is older than {@code
+   * time}.
+   */
   public void rollBackTo(Instant time) {
     edit.run(table -> table.manageSnapshots().rollbackToTime(time.toEpochMilli()).commit());
   }
 
-  /** Makes any snapshot the current one. */
+  /**
+   * Makes the given snapshot the current one. It need not be an ancestor of the current snapshot.
+   */
   public void setCurrent(TableVersion version) {
     edit.run(
         table -> table.manageSnapshots().setCurrentSnapshot(snapshotId(table, version)).commit());
   }
 
-  /** Moves a branch to the snapshot of another reference, which must be its descendant. */
+  /**
+   * Moves a branch to the snapshot of the branch or tag {@code target}. That snapshot must descend
+   * from the branch's current snapshot.
+   */
   public void fastForward(String branch, String target) {
     edit.run(table -> table.manageSnapshots().fastForwardBranch(branch, target).commit());
   }
 
-  /** Applies the changes of a snapshot, usually one of a branch, to the current snapshot. */
+  /**
+   * Applies the changes of one snapshot, usually from another branch, on top of the current
+   * snapshot.
+   */
   public void cherryPick(long snapshotId) {
     edit.run(table -> table.manageSnapshots().cherrypick(snapshotId).commit());
   }
@@ -120,8 +131,8 @@ public final class SnapshotEdits {
     edit.run(
         table -> {
           if (table.currentSnapshot() != null) {
-            // With one key for all files, the library starts a new manifest only at the target
-            // size. A key for each partition would give one manifest for each partition.
+            // Use one clustering key for all files, so that Iceberg starts a new manifest only at
+            // the target size. Clustering by partition would write one manifest per partition.
             table.rewriteManifests().clusterBy(file -> 0).commit();
           }
         });
@@ -130,7 +141,8 @@ public final class SnapshotEdits {
   /**
    * Removes rows by removing whole files from the current snapshot.
    *
-   * @param partition values by the names of columns with an identity transform; empty for all rows
+   * @param partition maps identity partition columns to the values of the partition to truncate;
+   *     empty to truncate the whole table
    */
   public void truncate(Map<String, Literal> partition) {
     edit.run(

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories in which the files of one Iceberg table may be. Iceberg metadata can refer to any
- * path. Without this restriction, a user with write access to one table's directory could read
- * every file that the server can read. For the same reason the directories never come from the
- * metadata, nor from {@code write.data.path} or other parameters that Iceberg copies from the
- * metadata into the metastore.
+ * The directories that are permitted to contain the files of one Iceberg table. Iceberg metadata
+ * can refer to any path. Without this restriction, a user with write access to one table's
+ * directory could read every file that the server can read. For the same reason the directories
+ * never come from the metadata, nor from {@code write.data.path} or other parameters that Iceberg
+ * copies from the metadata into the metastore.
  *
  * @param directories in normal form, each with a slash at the end
  */
@@ -55,7 +55,8 @@ record TablePlaces(TableName table, List<String> directories, Locations location
   }
 
   /**
-   * Returns the normal form of a path from the metadata. Only this form may be opened.
+   * Checks that a path from the metadata is in a permitted directory, and returns it normalized.
+   * Callers must open only the returned path.
    *
    * @throws NyalaException ACCESS_DENIED if the file is outside of the directories
    */

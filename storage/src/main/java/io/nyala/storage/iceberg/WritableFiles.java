@@ -14,7 +14,7 @@ import org.apache.iceberg.io.PositionOutputStream;
  * Files are written and deleted only below the table's location in the metastore. Files in shared
  * directories can only be read.
  */
-@SuppressWarnings("serial") // FileIO is serializable for other engines
+@SuppressWarnings("serial") // FileIO extends Serializable, but this class is never serialized.
 final class WritableFiles implements FileIO {
   private final HdfsAccess hdfs;
   private final MetadataFiles readable;

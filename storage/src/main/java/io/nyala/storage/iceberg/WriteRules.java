@@ -27,8 +27,8 @@ final class WriteRules {
   private WriteRules() {}
 
   /**
-   * Returns the fields of a spec. Leaves out those that are always NULL or have an unknown
-   * transform.
+   * Returns the transforms of a partition spec. Omits void transforms (always NULL) and unknown
+   * transforms.
    */
   static List<PartitionTransform> partitioning(PartitionSpec spec, Schema schema) {
     List<PartitionTransform> transforms = new ArrayList<>();

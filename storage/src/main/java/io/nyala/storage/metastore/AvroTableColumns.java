@@ -96,8 +96,8 @@ final class AvroTableColumns {
   }
 
   /**
-   * Sets the table's columns, without its partition columns. The schema of the files may have these
-   * too, but their values come from the partition.
+   * Sets the table's columns, omitting its partition columns. The Avro schema may contain the
+   * partition columns, but their values come from the partition and not from the files.
    */
   private static void setColumns(Table table, List<FieldSchema> all) {
     List<FieldSchema> columns = new ArrayList<>(all);

@@ -42,8 +42,8 @@ final class EventFollower {
   private final long retryNanos;
 
   /**
-   * Set when this process has changed something: the log must have an event with an id greater than
-   * this one.
+   * The last event id before this process changed the metastore. The log must then show an event
+   * with a greater id.
    */
   private final AtomicLong eventIdBeforeOwnChange = new AtomicLong(UNKNOWN);
 
@@ -51,8 +51,8 @@ final class EventFollower {
   private @Nullable NotificationEvent lastNotification;
 
   /**
-   * The last event id at a moment when the log had missed a change. The log is not trusted while it
-   * stays at this id.
+   * The newest event id at the time when the log was found to have missed a change. The log is not
+   * trusted until it has a different newest id.
    */
   private long distrustedEventId = UNKNOWN;
 
@@ -88,8 +88,8 @@ final class EventFollower {
   }
 
   /**
-   * Makes a change that a metastore with a notification log must record as an event. If no event
-   * follows, the log is not trusted any more.
+   * Runs a change for which the metastore must write an event. If no event follows, the
+   * notification log is no longer trusted.
    */
   <T> T expectEvent(Supplier<T> change) {
     long before = lastEventId;

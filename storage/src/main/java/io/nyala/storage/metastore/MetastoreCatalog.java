@@ -56,10 +56,10 @@ import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
  * Reads tables, partitions and databases from the metastore through a cache. A cached table is used
- * while the notification log reports no change of it or, if the log cannot be relied on, while it
- * is younger than the configured freshness. Queries do not use this class directly: each has a
- * {@code snapshot.QuerySnapshot}. Thread-safe; methods block on the metastore and throw
- * METASTORE_ERROR if it does not answer.
+ * until the metastore's notification log reports a change to it. If the log is unreliable, the
+ * table expires after the configured freshness period instead. Queries do not use this class
+ * directly: each has a {@code snapshot.QuerySnapshot}. Thread-safe; methods block on the metastore
+ * and throw METASTORE_ERROR if it does not answer.
  */
 public final class MetastoreCatalog implements AutoCloseable {
   private static final String ALTER_TABLE = "ALTER_TABLE";
@@ -107,8 +107,8 @@ public final class MetastoreCatalog implements AutoCloseable {
         }
       };
 
-  // guarded by lock; number of invalidations: a table is not cached if this number changed while it
-  // was loaded, because it may be older than the change
+  // Number of invalidations, guarded by lock. A table is not cached if this number changed while it
+  // was being loaded, because the loaded state may already be outdated.
   private long invalidationCount;
 
   /** Creates a catalog that describes Iceberg tables by the columns in the metastore. */
@@ -187,10 +187,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     return rewritingViews;
   }
 
-  /**
-   * Returns each materialized view that the optimizer may read instead of its source tables, with
-   * these tables.
-   */
+  /** Maps each materialized view that is enabled for query rewriting to its source tables. */
   public Map<TableName, Set<TableName>> viewsForRewriting() {
     return rewritingViews.views();
   }
@@ -320,8 +317,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Returns a table's parameters as they were at the given moment or later, even if the cache would
-   * accept an older state. Null if the table does not exist.
+   * Returns table parameters that are at least as recent as the given time, and bypasses the cache
+   * if its entry is older. Returns null if the table does not exist.
    *
    * @param nanos a value of {@link System#nanoTime}
    */
@@ -348,8 +345,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Returns whether the notification log is followed, so that changes by others are known after a
-   * short delay.
+   * Returns whether the notification log is being polled successfully, so that changes by other
+   * processes are detected after a short delay.
    */
   private boolean isFollowingEvents() {
     return config.catalogCache().eventPollMillis() > 0
@@ -361,8 +358,8 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /**
    * Loads a table from the metastore, bypassing the cache. Null if it does not exist. Also null if
-   * the metastore answers with a table of another name, as its database may compare names loosely:
-   * permissions were checked for the requested name only.
+   * the metastore returns a table with a different name, which happens if its backing database
+   * compares names loosely. Permissions were checked only for the requested name.
    */
   @org.jspecify.annotations.Nullable
   public Table load(TableName name) {
@@ -539,7 +536,8 @@ public final class MetastoreCatalog implements AutoCloseable {
     private String writesOfTags = "";
 
     /**
-     * Names of the loaded partitions as the metastore spells them; of transactional tables only.
+     * Names of the loaded partitions as the metastore spells them. Set only for transactional
+     * tables.
      */
     private List<String> partitionNames = List.of();
 
@@ -659,8 +657,8 @@ public final class MetastoreCatalog implements AutoCloseable {
     }
 
     /**
-     * Returns whether the partitions of a transactional table include all that its committed writes
-     * have added. A write adds its partitions before it commits.
+     * Returns whether the loaded partitions of a transactional table include every partition that
+     * the given committed writes added. A write adds its partitions before it commits.
      *
      * @param writes the serialized list of committed writes
      * @param knownNanos a value of {@link System#nanoTime} at which all of them were committed

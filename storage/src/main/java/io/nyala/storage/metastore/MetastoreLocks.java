@@ -90,7 +90,7 @@ public final class MetastoreLocks implements AutoCloseable {
    */
   private volatile boolean lacksExclusiveWrite;
 
-  /** The last heartbeat that {@link #isAlive} saw of each lock it was asked about. */
+  /** For each lock passed to {@link #isAlive}, the last heartbeat observed, by lock id. */
   private final Map<Long, Heartbeat> heartbeatsOfOthers = new ConcurrentHashMap<>();
 
   private final ScheduledExecutorService heartbeats =
@@ -203,9 +203,8 @@ public final class MetastoreLocks implements AutoCloseable {
   }
 
   /**
-   * Releases locks that the metastore granted to a query without the query getting the answer.
-   * Locks in {@code heldLocks} stay: recovery of a write takes its lock in the name of the query
-   * that began the write.
+   * Releases the locks of a query whose lock response was lost. Locks in {@code heldLocks} are
+   * kept, because recovery takes its locks under the id of the query that began the write.
    */
   private void releaseOrphanedLocks(String queryId) {
     try {
@@ -225,8 +224,8 @@ public final class MetastoreLocks implements AutoCloseable {
   }
 
   /**
-   * Requests a lock. If a Hive 3.1 metastore cannot read the lock type, it has granted nothing, and
-   * the request is repeated with a type that it knows.
+   * Requests a lock. A Hive 3.1 metastore rejects the lock type EXCL_WRITE without granting
+   * anything; the request is then repeated with EXCLUSIVE.
    */
   private LockResponse request(Map<TableName, TableLock> tables, String names, String queryId) {
     List<LockComponent> components = new ArrayList<>();
@@ -354,7 +353,8 @@ public final class MetastoreLocks implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RejectedExecutionException e) {
-      unlock(lock); // the pool is closed already: this statement ends after close()
+      // The pool rejected the task because close() has already run, so unlock on this thread.
+      unlock(lock);
     }
   }
 

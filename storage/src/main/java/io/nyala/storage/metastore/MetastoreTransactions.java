@@ -22,7 +22,10 @@ public final class MetastoreTransactions {
   private final String user;
   private final String host;
 
-  /** Creates the service. Its own transactions carry {@code user} and {@code host}. */
+  /**
+   * Creates the service. The transactions that it opens are registered with {@code user} and {@code
+   * host}.
+   */
   public MetastoreTransactions(MetastoreClient client, String user, String host) {
     this.client = client;
     this.user = user;
@@ -77,10 +80,10 @@ public final class MetastoreTransactions {
   }
 
   /**
-   * Commits a write of a transactional table that writes no files, as Hive does with every change
-   * of such a table's definition (HIVE-25372). HiveServer2 caches a table and its partitions until
-   * the list of the table's writes changes, so it would otherwise keep the old definition. If a
-   * call fails, the metastore aborts the transaction after its time limit.
+   * Commits an empty write to a transactional table after its definition has changed, as Hive does
+   * (HIVE-25372). HiveServer2 caches a table and its partitions until the list of the table's
+   * writes changes, so it would otherwise keep the old definition. If a call fails, the metastore
+   * aborts the transaction after its time limit.
    */
   public void recordDefinitionChange(TableName table, String queryId) {
     OpenTxnRequest open = new OpenTxnRequest(1, user, host);

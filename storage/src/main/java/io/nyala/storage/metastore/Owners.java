@@ -29,7 +29,8 @@ public final class Owners {
   /**
    * Creates the index of owners, which is filled on demand.
    *
-   * @param freshNanos how long a cached owner is valid while the notification log is not followed
+   * @param freshNanos how long a cached owner is valid when the metastore's notification log cannot
+   *     be used to detect changes
    */
   Owners(MetastoreCatalog catalog, long freshNanos, BooleanSupplier followsChanges) {
     this.catalog = catalog;
@@ -54,7 +55,7 @@ public final class Owners {
       long loadStartNanos = System.nanoTime();
       Optional<DatabaseInfo> info = catalog.database(database);
       if (info.isEmpty()) {
-        // missing databases are not cached, as there is no limit to the names that can be asked for
+        // Missing databases are not cached, because clients can ask for any number of names.
         databases.remove(database);
         return false;
       }
@@ -63,7 +64,8 @@ public final class Owners {
               info.get().ownerType().equals("USER") ? info.get().owner() : "", loadStartNanos);
       databases.put(database, entry);
       if (invalidationCount.get() != before) {
-        // something changed meanwhile: the answer may be from before the change and is not cached
+        // An invalidation occurred during the lookup, so the result may be outdated and must not
+        // stay cached.
         databases.remove(database);
       }
     }

@@ -41,8 +41,8 @@ public final class ReaderTransactions implements AutoCloseable {
   private static final Cleaner CLEANER = Cleaner.create();
 
   /**
-   * Much less than {@code hive.txn.timeout}, after which the metastore aborts a transaction without
-   * heartbeats.
+   * The heartbeat interval. It is far below {@code hive.txn.timeout}, after which the metastore
+   * aborts a transaction without heartbeats.
    */
   private static final long HEARTBEAT_SECONDS = 20;
 
@@ -94,7 +94,8 @@ public final class ReaderTransactions implements AutoCloseable {
     private Reader(SharedTransaction shared, ValidTxnList transactions) {
       this.transactions = transactions;
       this.shared = shared;
-      // the cleaner also ends the reader of a query that was compiled but never run
+      // If a query is compiled but never run, the Cleaner closes its reader after garbage
+      // collection.
       this.end = CLEANER.register(this, cleanupAction(ReaderTransactions.this, shared));
     }
 
@@ -112,15 +113,16 @@ public final class ReaderTransactions implements AutoCloseable {
     }
 
     /**
-     * Returns the id of the transaction that keeps files from being deleted. Files that a query has
-     * found under this transaction exist as long as any query reads under it.
+     * Returns the id of the open transaction that protects the query's files from the metastore's
+     * cleaner. The files exist as long as any query uses this transaction.
      */
     public long transaction() {
       return shared.id;
     }
 
     /**
-     * Checks that the files which the query has found could not be deleted meanwhile.
+     * Checks that the transaction is still open, which guarantees that the query's files have not
+     * been deleted.
      *
      * @throws NyalaException STALE_SNAPSHOT if the metastore has ended the transaction
      */

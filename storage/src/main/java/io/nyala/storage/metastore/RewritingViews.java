@@ -43,8 +43,8 @@ public final class RewritingViews {
   /**
    * Creates the cache, which is filled at the first request.
    *
-   * @param freshNanos how long the cached views are valid while the notification log is not
-   *     followed
+   * @param freshNanos how long the cached views are valid when the metastore's notification log
+   *     cannot be used to detect changes
    */
   RewritingViews(MetastoreClient client, long freshNanos, BooleanSupplier followsChanges) {
     this.client = client;

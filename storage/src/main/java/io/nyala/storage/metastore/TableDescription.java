@@ -104,7 +104,7 @@ public final class TableDescription {
       storage.getSortCols().removeIf(order -> !isColumnVisible.test(order.getCol()));
     }
     if (!canReadAllRows) {
-      storage.unsetSkewedInfo(); // it contains values of rows
+      storage.unsetSkewedInfo(); // The skew information contains column values of rows.
     }
   }
 

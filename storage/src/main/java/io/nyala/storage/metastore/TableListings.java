@@ -27,8 +27,8 @@ final class TableListings {
       Comparator.comparing(summary -> summary.name().toString());
 
   /**
-   * If more tables than this have changed, the whole listing is loaded again: that costs the
-   * metastore less than a long name pattern.
+   * If more tables than this have changed, the whole listing is reloaded. That is cheaper for the
+   * metastore than a long pattern of table names.
    */
   private static final int MAX_CHANGED_TABLES = 100;
 
@@ -43,7 +43,8 @@ final class TableListings {
   /**
    * Creates the cache, which is filled on demand.
    *
-   * @param freshNanos how long a cached listing is valid while the notification log is not followed
+   * @param freshNanos how long a cached listing is valid when the metastore's notification log
+   *     cannot be used to detect changes
    */
   TableListings(MetastoreClient client, long freshNanos, BooleanSupplier followsChanges) {
     this.client = client;
@@ -127,8 +128,8 @@ final class TableListings {
       if (usable && names.isEmpty()) {
         return cachedTables;
       }
-      // Removed before the metastore is asked: a table that changes from now on is added again and
-      // loaded by the next call.
+      // Clear the names before calling the metastore. A table that changes during the call is then
+      // marked again and loaded by the next call.
       changedTables.removeAll(names);
       tables = null;
       long loadStartNanos = System.nanoTime();

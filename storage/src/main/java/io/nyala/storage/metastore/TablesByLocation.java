@@ -23,9 +23,10 @@ import org.apache.hadoop.hive.metastore.api.GetTablesRequest;
 import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
- * Finds tables by their location, for statements that name a directory: a policy for a table must
- * also protect the table's files. Paths are compared without scheme and authority, as one file
- * system may have several names. Partitions outside of their table's directory are not included.
+ * Finds tables by their location. Used to authorize statements that specify a directory, because a
+ * table's policies must also protect its files. Paths are compared without scheme and authority, as
+ * one file system may have several names. Partitions outside of their table's directory are not
+ * included.
  *
  * <p>The first request loads the location of every table; later requests load only the tables that
  * changed since. Thread-safe; blocks on the metastore.

@@ -40,16 +40,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metastore's transactions in which this process writes transactional tables. The calls and the
- * lock types are those of Hive's DbTxnManager. Thread-safe; blocks on the metastore.
+ * Opens and manages the metastore transactions in which this process writes to transactional
+ * tables. Uses the same calls and lock types as Hive's DbTxnManager. Thread-safe; blocks on the
+ * metastore.
  */
 public final class WriterTransactions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WriterTransactions.class);
 
-  /** Much less than {@code hive.txn.timeout}, after which the metastore aborts a transaction. */
+  /**
+   * The heartbeat interval. It is far below {@code hive.txn.timeout}, after which the metastore
+   * aborts a transaction without heartbeats.
+   */
   private static final long HEARTBEAT_SECONDS = 20;
 
-  /** Longest time that a caller waits for an abort; it then continues in the background. */
+  /**
+   * Longest time that a caller waits for an abort. After that, the abort continues in the
+   * background.
+   */
   private static final long ABORT_WAIT_MILLIS = 500;
 
   /** What a statement does to a table, with the lock that Hive takes for it. */
@@ -97,7 +104,8 @@ public final class WriterTransactions implements AutoCloseable {
   /**
    * Creates the service.
    *
-   * @param user with {@code host}, as for {@link MetastoreLocks}
+   * @param user the user name that the metastore records for transactions and locks, together with
+   *     {@code host}
    */
   public WriterTransactions(
       MetastoreClient client, MetastoreLocks locks, String user, String host) {

@@ -25,8 +25,8 @@ public record Catalog(
     Executor executor) {
 
   /**
-   * Creates an empty snapshot for the server itself, which uses the internal names of temporary
-   * tables.
+   * Creates an empty snapshot for the server's own use. Temporary tables must be looked up in it by
+   * their internal names.
    */
   public QuerySnapshot openSnapshot() {
     return openSnapshot(TemporaryNames.INTERNAL);

@@ -22,23 +22,23 @@ import org.apache.hadoop.fs.RemoteIterator;
 /**
  * Caches listings of data directories.
  *
- * <p>A listing that is older than the freshness bound is used only if the directory's modification
- * time proves that it is still valid. The modification time of an HDFS directory changes only when
- * entries are added or removed, not when a file grows. Readers notice that a file has grown, but
- * they never open an empty file; so a listing with empty files cannot be proved valid. A listing is
- * discarded as soon as a commit that affects its directory changes state.
+ * <p>A listing is used without a check for the configured freshness period. After that, it is used
+ * only if the directory's modification time is unchanged. That time changes when entries are added
+ * or removed, but not when a file grows. Readers detect a grown file when they open it, but they
+ * never open a file that was listed as empty. A listing with empty files is therefore never
+ * revalidated. A listing is discarded as soon as a commit that affects its directory changes state.
  *
- * <p>A listing that was made as an impersonated user is cached for this user only, and never longer
- * than the freshness bound, because no property of a directory shows that the user has lost access
- * to it. Thread-safe; blocks on the NameNode.
+ * <p>A listing made as an impersonated user is cached for that user only. It expires after the
+ * freshness period, because a directory's attributes do not show whether the user has lost access.
+ * Thread-safe; blocks on the NameNode.
  */
 public final class FileListings {
   private static final int MAX_CACHED_DIRECTORIES = 100_000;
 
   /**
-   * A directory that was modified less than this time before its listing may change again within
-   * the same millisecond, which its modification time would not show. Such a listing cannot be
-   * proved valid.
+   * Minimum age of a directory's last change, at the time of listing, for the listing to be
+   * revalidated later. A directory that has just changed may change again within the same
+   * millisecond, and its modification time would not show the second change.
    */
   private static final long SETTLE_MILLIS = 2_000;
 
@@ -90,7 +90,10 @@ public final class FileListings {
     return now - age;
   }
 
-  /** Returns the cache of the files that recent queries saw, after commit records were applied. */
+  /**
+   * Returns the cache of recent queries' file lists, from which the files hidden by pending commits
+   * are already removed.
+   */
   RecentListings recent() {
     return recent;
   }

@@ -17,14 +17,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The states of Iceberg tables that one query reads. All states of a table come from the one
- * metadata file that the metastore named when the query first asked. Used by one thread at a time.
+ * The states of Iceberg tables that one query reads. A state is a snapshot with its schema. All
+ * states of a table come from the metadata file that was current when the query first looked up the
+ * table. Used by one thread at a time.
  */
 final class IcebergStates {
   private record Asked(TableName table, TableVersion version) {}
 
   /**
-   * @param id as in {@link TableSnapshot#snapshotId}
+   * Identifies one state of a table.
+   *
+   * @param id the state's {@link TableSnapshot#snapshotId}
    */
   private record State(TableName table, long id) {}
 
@@ -42,9 +45,9 @@ final class IcebergStates {
   }
 
   /**
-   * Returns a state of a table.
+   * Returns the table with the columns of the requested version.
    *
-   * @param pinned the table as the query has it from the metastore
+   * @param pinned the table's metastore entry as this query first read it
    */
   VersionedTable version(TableSnapshot pinned, TableVersion version) {
     return versions.computeIfAbsent(
@@ -65,9 +68,9 @@ final class IcebergStates {
   }
 
   /**
-   * Returns a table with the current columns, as the query's user reads them. If the metadata
-   * cannot be read, the table can still be described and dropped, and {@link #version} tells the
-   * reason.
+   * Returns the table with the columns of its current metadata file, which is read as the query's
+   * user. If that file cannot be read, returns {@code pinned} unchanged, so that the table can
+   * still be described and dropped. {@link #version} then throws the read error.
    */
   TableSnapshot described(TableSnapshot pinned) {
     try {
@@ -83,14 +86,17 @@ final class IcebergStates {
   private IcebergSnapshot open(TableSnapshot pinned, TableVersion version) {
     NyalaException before = failures.get(new Asked(pinned.name(), version));
     if (before != null) {
-      throw before; // else one query could see a table with two lists of columns
+      // Repeat the first failure. If a retry succeeded, one query could see two different column
+      // lists for the table.
+      throw before;
     }
     try {
       return catalog.iceberg().open(hdfsUser, pinned, version);
     } catch (NyalaException e) {
       failures.put(new Asked(pinned.name(), version), e);
       if (e.code() == ErrorCode.STALE_SNAPSHOT) {
-        catalog.invalidate(pinned); // so that the next attempt asks the metastore
+        // Drop the cached entry, so that the next attempt reloads it from the metastore.
+        catalog.invalidate(pinned);
       }
       throw e;
     }
@@ -112,12 +118,15 @@ final class IcebergStates {
     return catalog.iceberg().files(state, scan);
   }
 
-  /** Returns the metadata table that a state stands for; empty if it has the table's own rows. */
+  /**
+   * Returns the Iceberg metadata table that {@code scanned} represents; empty if it represents the
+   * table's data.
+   */
   Optional<MetadataTable> metadataTable(TableSnapshot scanned) {
     return Optional.ofNullable(metadataTables.get(scanned.snapshotId()));
   }
 
-  /** Returns the current state of a table, or throws the reason why it cannot be read. */
+  /** Returns the current state of a table. Throws if its metadata cannot be read. */
   IcebergSnapshot current(TableSnapshot pinned) {
     VersionedTable unused = version(pinned, TableVersion.CURRENT);
     return states.get(new State(pinned.name(), pinned.snapshotId()));

@@ -42,10 +42,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog and the files as one query sees them. A table is pinned when it is first looked up; a
- * directory is pinned when its files are first asked for. If a reader throws STALE_SNAPSHOT, the
- * query calls {@link #invalidate} and is planned again with a new snapshot. Used by one thread at a
- * time; blocks on metastore and NameNode.
+ * The catalog and the files as one query sees them. The first lookup of a table and the first
+ * listing of a directory are pinned: later calls return the same result. If a reader throws
+ * STALE_SNAPSHOT, the query calls {@link #invalidate} and is planned again with a new snapshot.
+ * Used by one thread at a time; blocks on metastore and NameNode.
  */
 public final class QuerySnapshot implements CatalogSnapshot {
   private static final int MAX_LISTING_ATTEMPTS = 10;
@@ -53,12 +53,15 @@ public final class QuerySnapshot implements CatalogSnapshot {
   private static final int MAX_SIZED_PARTITIONS = 200;
 
   /**
-   * Largest number of partitions of a table for which is checked whether a materialized view is up
-   * to date. The check needs a NameNode call for each partition.
+   * Largest number of partitions per table for the check that a materialized view is up to date.
+   * The check needs one NameNode call per partition.
    */
   private static final int MAX_PROVED_PARTITIONS = 1_000;
 
-  /** A partition of a transactional table, and whether the files' rows are numbered. */
+  /**
+   * Cache key for the files of one partition of a transactional table. {@code rowIds} is true if
+   * the query reads ROW__ID.
+   */
   private record VersionedPlace(TableName table, String location, boolean rowIds) {}
 
   private final Catalog catalog;
@@ -71,7 +74,10 @@ public final class QuerySnapshot implements CatalogSnapshot {
   private final IcebergStates iceberg;
   private ReaderTransactions.@Nullable Reader reader;
 
-  /** A time at which all transactions that {@link #reader} sees were committed. */
+  /**
+   * A {@code System.nanoTime()} value taken after {@link #reader} began. Every transaction visible
+   * to the reader committed before this time.
+   */
   private long readerNanos;
 
   /**
@@ -120,8 +126,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Returns the current rows of a system table or of a metadata table of Iceberg as lines, or empty
-   * if the table's rows are in files. Not pinned: each call may return other rows.
+   * Returns the current rows of a system table or an Iceberg metadata table as lines of text; empty
+   * if the table's rows are in files. Each call may return different rows.
    */
   public Optional<List<String>> inlineRows(TableSnapshot table) {
     return table.isIceberg()
@@ -149,8 +155,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Returns the states of all names that were looked up: the table's snapshot id, or 0 if there is
-   * no table of the name.
+   * Returns the snapshot id of every table name that was looked up; 0 for a name without a table.
    */
   public Map<TableName, Long> states() {
     Map<TableName, Long> states = new HashMap<>();
@@ -158,7 +163,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return states;
   }
 
-  /** Returns whether all names still have these states. */
+  /** Returns whether every table still has the snapshot id that {@link #states} returned for it. */
   public boolean isIn(Map<TableName, Long> states) {
     return states.entrySet().stream()
         .allMatch(entry -> state(table(entry.getKey())) == entry.getValue());
@@ -173,7 +178,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
     if (table.isPartitioned()
         && table.transactions() != Transactions.NONE
         && !pinned(table).hasLoadedPartitions()) {
-      reader(); // first, so that the partitions of all visible writes are loaded
+      // Begin the read transaction first, so that the loaded partitions include those of every
+      // write that it sees.
+      reader();
     }
     return pinned(table).partitions();
   }
@@ -236,8 +243,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
   /**
    * {@inheritDoc}
    *
-   * <p>Returns no views when HDFS checks the permissions of the user. The user asks for the source
-   * tables, and the files of a view have permissions of their own.
+   * <p>Returns no views when HDFS checks the permissions of the user. The query refers to the
+   * source tables, and a view's files may have different HDFS permissions than theirs.
    */
   @Override
   public Map<TableName, Set<TableName>> materializedViews() {
@@ -248,8 +255,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * {@inheritDoc}
    *
    * <p>The view stores a digest of its own files and of its source files. Both must match the files
-   * that this snapshot sees. So a view never counts as current if somebody else has added rows to
-   * it, or if its rebuild was not recorded yet.
+   * that this snapshot sees. A view is therefore not current if rows were added to it outside of a
+   * rebuild, or if its rebuild has not been recorded yet.
    */
   @Override
   public boolean isCurrent(TableSnapshot view, Duration tolerance) {
@@ -271,8 +278,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Returns the digest that proves that a view's rows were computed from the source tables as this
-   * snapshot sees them.
+   * Returns the digests to store with a rebuilt materialized view: the digest of the source tables
+   * as this snapshot sees them, a slash, and the digest of the view itself.
    *
    * @param after a snapshot that was opened after the new rows were written
    * @param view the view, which is looked up in {@code after}
@@ -312,14 +319,16 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Returns the visible files of each partition, parallel to {@code partitions}. They are pinned by
-   * the first call.
+   * Returns the visible files of each partition, in the order of {@code partitions}. Later calls
+   * return the same files.
    *
    * @throws NyalaException STALE_SNAPSHOT if commits to the table follow each other too fast for a
    *     consistent listing, or if the table's tags have changed
    */
   public List<List<DataFile>> files(TableSnapshot table, List<PartitionSnapshot> partitions) {
-    table.requireNotIceberg("This statement"); // its directory has the files of all snapshots
+    // An Iceberg table cannot be read by listing its directory, which contains the files of all
+    // snapshots.
+    table.requireNotIceberg("This statement");
     if (table.transactions() != Transactions.NONE) {
       List<List<DataFile>> visible = new ArrayList<>(partitions.size());
       versionedFiles(table, partitions, false)
@@ -341,8 +350,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Returns the writes of a transactional table that this query sees. They are pinned by the first
-   * call, together with those of all other tables.
+   * Returns the writes of a transactional table that this query sees. The first call fixes the
+   * visible writes for all transactional tables.
    */
   public VisibleWrites visibleWrites(TableSnapshot table) {
     return visibleWrites.computeIfAbsent(table.name(), name -> reader().writes(name));
@@ -359,8 +368,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Makes a statement that holds the locks of its transactional targets see their present state:
-   * their partitions, and what is committed now in all transactional tables.
+   * Advances this snapshot after a statement has locked the transactional tables that it writes.
+   * The statement then sees the current partitions of these tables, and all committed writes of
+   * every transactional table.
    *
    * @param targets the tables as the statement was compiled for them
    * @throws NyalaException STALE_SNAPSHOT if the definition of a target has changed since
@@ -401,16 +411,16 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Hides the writes of a table that have a higher id than the statement's own write. They count as
-   * later ones, even if they were committed first.
+   * Hides the writes of a table that have a higher id than the statement's own write. These writes
+   * are ordered after the statement's write, even if they committed first.
    */
   public void hideWritesAfter(TableSnapshot table, long writeId) {
     visibleWrites.put(table.name(), visibleWrites(table).upTo(writeId));
   }
 
   /**
-   * Returns the visible files of each partition of a transactional table, parallel to {@code
-   * partitions}, with what a reader must know about their rows.
+   * Returns the visible files of each partition of a transactional table, in the order of {@code
+   * partitions}. Each file comes with the information that readers need to select its visible rows.
    *
    * @param rowIds whether the query asks for ROW__ID
    */
@@ -423,7 +433,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
       pinned(table).confirmTagsOf(visible.text());
     }
     if (table.isPartitioned() && !pinned(table).hasPartitionsOf(visible.text(), readerNanos)) {
-      // otherwise the query would see a write in some of its partitions only
+      // The cached partition list may lack partitions of a visible write, so the query would see
+      // only part of that write.
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
           "Table " + table.name() + " has got new partitions since the statement began; try again");
@@ -482,8 +493,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
    * tags to a table does so before its files become visible. A user who was allowed to read the
    * table without these tags must not read files that were listed later.
    *
-   * @param present returns the table's parameters as they are since the files were listed; null if
-   *     the table does not exist any more
+   * @param present supplies table parameters that are at least as recent as the file listing, or
+   *     null if the table does not exist any more
    */
   private void requireSameTags(TableName name, Supplier<@Nullable Map<String, String>> present) {
     Optional<CachedTable> pinned = tables.getOrDefault(name, Optional.empty());
@@ -508,8 +519,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
       var before = catalog.commits().view();
       List<List<DataFile>> known = recent.files(user, table.name(), locations, before);
       if (known != null) {
-        // the query that listed these files has compared the tags since, so cached parameters are
-        // recent enough
+        // Cached table parameters are recent enough here, because the query that listed these files
+        // checked the tags after its listing.
         requireSameTags(
             table.name(),
             () ->

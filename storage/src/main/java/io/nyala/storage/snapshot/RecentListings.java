@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches the files that recent queries saw in directories. Small queries that follow each other can
  * use them without listing the directories again, as long as no commit has changed its state. An
- * entry expires with the freshness bound of listings, and with any change that is made through this
- * process. Thread-safe.
+ * entry expires after the configured freshness period of listings, or when this process changes any
+ * table. Thread-safe.
  */
 final class RecentListings {
   private static final int MAX_DIRECTORIES = 10_000;
@@ -40,15 +40,16 @@ final class RecentListings {
   }
 
   /**
-   * Returns the number of changes so far. Files that were listed before a change must not be cached
-   * after it.
+   * Returns how often the cache has been cleared. Callers read this counter before they list files,
+   * so that a listing that overlaps with a change is not cached.
    */
   synchronized long changes() {
     return changes;
   }
 
   /**
-   * Returns the files of each location, or null if one location is not cached for these commits.
+   * Returns the cached files of each location. Returns null if any location has no fresh entry, or
+   * if its pending commits have changed.
    *
    * @param user the user as whom the files were listed
    */

@@ -20,10 +20,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Computes a digest over everything that decides which rows tables have: columns, formats,
- * partitions and files. Files are represented by inode, length and modification time. Two snapshots
- * with the same digest give the same rows. Changes that were not reported to the metastore change
- * the digest too.
+ * Computes a digest of everything that determines the contents of a set of tables: columns,
+ * formats, partitions and files. Files are represented by inode, length and modification time. Two
+ * snapshots with the same digest give the same rows. Changes that were not reported to the
+ * metastore change the digest too.
  */
 final class TableDigest {
   /**
@@ -48,7 +48,8 @@ final class TableDigest {
    * Computes the digest of the given tables.
    *
    * @param maxPartitions largest number of partitions of a table; listing more takes too long
-   * @return empty if a table does not exist, is a view or a system table, or has more partitions
+   * @return empty if a table does not exist, is a view or a system table, or has more than {@code
+   *     maxPartitions} partitions
    */
   static Optional<String> of(
       QuerySnapshot snapshot, Collection<TableName> tables, int maxPartitions) {
@@ -66,13 +67,14 @@ final class TableDigest {
       }
       digest.addTable(table.get());
       if (table.get().isIceberg()) {
-        // every commit writes a new metadata file
+        // The metadata file's path identifies the contents, because every commit writes a new
+        // metadata file.
         digest.add(
             "metadata", table.get().parameters().getOrDefault(IcebergTables.METADATA_LOCATION, ""));
         continue;
       }
       if (table.get().transactions() != Transactions.NONE) {
-        // deleted rows do not show in the list of data files
+        // Include the visible writes, because a DELETE does not change the list of data files.
         digest.add("writes", snapshot.visibleWrites(table.get()).text());
       }
       digest.addFiles(partitions, snapshot.files(table.get(), partitions));

@@ -16,8 +16,8 @@ import java.util.Optional;
 /**
  * Caches which files of transactional tables a query sees. The writes that are visible to the query
  * determine the files, so an entry stays valid until the next write. An entry is used only while
- * the reader transaction that created it is open, because afterwards the metastore may delete the
- * files of a compacted directory. Thread-safe; blocks on the NameNode.
+ * the metastore transaction under which it was listed is open, because afterwards the metastore may
+ * delete the files of a compacted directory. Thread-safe; blocks on the NameNode.
  */
 final class TransactionalListings {
   private static final int MAX_FILES = 200_000;
@@ -32,8 +32,8 @@ final class TransactionalListings {
   /**
    * A listing and the state for which it is valid.
    *
-   * @param tableSnapshotId identifies the table and its state in the metastore: a table that was
-   *     dropped and created again counts its writes from the beginning
+   * @param tableSnapshotId identifies the table and its state in the metastore. Write ids alone are
+   *     not enough, because they restart when a table is dropped and created again
    */
   private record Listing(
       long tableSnapshotId, String writes, long transaction, List<VersionedFile> files) {
@@ -60,7 +60,8 @@ final class TransactionalListings {
    * Returns the files of a partition; empty if its directory does not exist.
    *
    * @param needsRowIds whether the query asks for ROW__ID
-   * @param transaction the transaction of the metastore that keeps the files from being deleted
+   * @param transaction the id of the open metastore transaction that protects the files from
+   *     deletion
    */
   Optional<List<VersionedFile>> files(
       String user,

@@ -74,7 +74,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   /**
    * Creates a factory that limits the reads from each DataNode.
    *
-   * @param memory charged with what the file cache keeps
+   * @param memory accounts for the cached file contents, footers and deleted rows
    */
   public HdfsBatchSourceFactory(
       HdfsAccess hdfs, StorageConfig config, IoPools pools, MemoryContext memory) {
@@ -154,8 +154,8 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
           "The rows of a metadata table have no position and no lineage. Select other columns");
     }
     AtomicLong cachedBytes = new AtomicLong();
-    // if memory is short, a reservation may block until some is free, which a worker thread must
-    // not do
+    // Read a cached file on the calling worker thread, unless memory is short. A memory reservation
+    // could then block, and worker threads must never block.
     boolean here = isFullyCached(split) && !context.memory().isNearLimit();
     MemoryContext memory =
         here
@@ -221,7 +221,9 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
             split);
   }
 
-  /** Returns the deleted rows that may belong to the split's file. */
+  /**
+   * Loads the ids of the deleted rows that may apply to the split's file in a transactional table.
+   */
   private DeletedRows deletedRows(Split split, SourceContext context, MemoryContext account)
       throws IOException {
     if (split.versions().isEmpty() || split.versions().get().deletes().isEmpty()) {
@@ -244,8 +246,9 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   }
 
   /**
-   * Checks that the split's format has row offsets if the scan asks for them. Checked for each
-   * split, as a partition may have another format than its table.
+   * Checks that the split's format supports the virtual column BLOCK__OFFSET__INSIDE__FILE if the
+   * scan reads it. The check is per split, because a partition's format may differ from the
+   * table's.
    */
   private static void requireOffsets(ScanSpec scan, Split split) {
     if (!VirtualColumn.hasOffsets(split.storage().kind())
@@ -275,7 +278,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
    * another file with the same path, length and modification time.
    *
    * @param cachedBytes counts the bytes that are found in the cache
-   * @param memory charged with what is kept only while the file is open
+   * @param memory accounts for the buffers that are held only while the file is open
    */
   private FileSystem cachingFileSystem(Split split, AtomicLong cachedBytes, MemoryContext memory)
       throws IOException {
@@ -291,15 +294,15 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
       return new TailPrefetchFileSystem(fileSystem, path, split.fileLength(), memory);
     }
     if (!hdfsUser.isEmpty()) {
-      // the cache may have bytes that the user was allowed to read before but is not any more
+      // Check the permission on every open: the user may have lost it since the bytes were cached.
       hdfs.requireReadable(path);
     }
     return cache.wrap(fileSystem, version, null, cachedBytes);
   }
 
   /**
-   * Returns whether HDFS has opened this version of the file recently. Files that must not be
-   * cached are never trusted.
+   * Returns whether this version of the file was opened in HDFS so recently that its cached bytes
+   * may be used without asking the NameNode. Always false for files that must not be cached.
    */
   private boolean isTrusted(FileVersion version) {
     return cache.isEnabled() && version.fileId() != 0 && cache.footerCache().isTrusted(version);
@@ -352,8 +355,8 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   }
 
   /**
-   * Returns whether a file that is being written has reached its length in the split. The NameNode
-   * learns of the length late; only a reader knows what is visible.
+   * Returns whether a file that is still being written is at least as long as the split expects.
+   * Opens the file, because the NameNode's length lags behind the length that readers can see.
    */
   private static boolean hasLength(FileSystem fileSystem, Path path, Split split)
       throws IOException {

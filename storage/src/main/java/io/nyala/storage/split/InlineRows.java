@@ -20,7 +20,10 @@ final class InlineRows {
   private static final String LINES = "nyala.inline.lines";
   private static final int SPLIT_CHARACTERS = 1 << 20;
 
-  /** Largest number of characters in all splits of a task, as they are sent in one message. */
+  /**
+   * Largest total number of characters in the splits of one task. The limit exists because these
+   * splits are sent in one message.
+   */
   private static final int MAX_CHARACTERS = 32 << 20;
 
   private InlineRows() {}

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Turns a blocking reader into a non-blocking source. Batches are read on an I/O executor, one
- * batch ahead of the consumer. If the reader has the next batch in its buffers, the consumer's
- * thread produces it instead. Adds partition keys and other values that are the same for all rows
- * of a file as constant columns. The waiting batch and the reader's buffers are charged to the
+ * batch ahead of the consumer. If the reader can produce the next batch without I/O, the consumer's
+ * thread reads that batch instead. Adds partition keys and other values that are the same for all
+ * rows of a file as constant columns. The waiting batch and the reader's buffers are charged to the
  * context's memory account.
  */
 final class ReadAheadSource implements BatchSource {
@@ -54,7 +54,8 @@ final class ReadAheadSource implements BatchSource {
   private final MemoryContext memory;
   private final Object lock = new Object();
 
-  // used only by the thread that reads at the moment, an I/O thread or the consumer's
+  // These three fields are used only by the thread that is currently reading: an I/O thread or the
+  // consumer's thread.
   private @Nullable FileReader reader;
   private long rows;
   private long readNanos;
@@ -134,7 +135,8 @@ final class ReadAheadSource implements BatchSource {
               "File " + split.path() + " cannot be decoded: " + HdfsAccess.firstLine(e),
               e);
     } catch (Error e) {
-      // for example a class that cannot be loaded: the split must count as failed, not as finished
+      // Record an Error, such as a class that cannot be loaded, as a failure. The split would
+      // otherwise appear to have finished.
       problem =
           new NyalaException(
               ErrorCode.INTERNAL_ERROR, "Reading " + split.path() + " failed, see the log", e);

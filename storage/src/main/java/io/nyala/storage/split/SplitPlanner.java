@@ -28,9 +28,10 @@ import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
 
 /**
- * Divides the pinned files of a table into splits. The same snapshot gives the same splits in the
- * same order. A split contains the lines of text and the ORC stripes that start in its range, and
- * the Parquet row groups whose middle lies in its range. Stateless, thread-safe.
+ * Divides the files that a query sees in a table into splits (byte ranges). The same snapshot gives
+ * the same splits in the same order. A split contains the lines of text and the ORC stripes that
+ * start in its range, and the Parquet row groups whose middle lies in its range. Stateless,
+ * thread-safe.
  */
 public final class SplitPlanner {
   /**
@@ -46,7 +47,8 @@ public final class SplitPlanner {
   }
 
   /**
-   * The splits of a scan, and how much was left out.
+   * The splits of a scan, with counts of the data that is read and of the files that bucket pruning
+   * skipped.
    *
    * @param files number of files that the splits refer to
    */
@@ -60,8 +62,8 @@ public final class SplitPlanner {
   /**
    * Plans the splits of a scan.
    *
-   * @param buckets numbers of the buckets that may have matching rows; empty if all may. Files
-   *     whose bucket cannot be proved are always read
+   * @param buckets the buckets that may contain matching rows; empty to read all buckets. A file is
+   *     always read if its name does not reliably identify its bucket
    * @param rowIds whether the scan asks for ROW__ID
    * @throws NyalaException NOT_SUPPORTED for a format that has no reader
    */
@@ -111,7 +113,9 @@ public final class SplitPlanner {
     return new Plan(splits, partitions.size(), fileCount, pruned, bytes);
   }
 
-  /** Plans the splits of an Iceberg table, whose metadata tells which files a scan needs. */
+  /**
+   * Plans the splits of an Iceberg table. Iceberg's manifests determine which files the scan needs.
+   */
   public Plan plan(QuerySnapshot snapshot, TableSnapshot table, ScanSpec scan) {
     Optional<List<String>> lines = snapshot.inlineRows(table);
     if (lines.isPresent()) {
@@ -142,7 +146,10 @@ public final class SplitPlanner {
     return new Plan(splits, 1, files.size(), 0, bytes);
   }
 
-  /** Plans the splits of a transactional table. The names of its files do not prove buckets. */
+  /**
+   * Plans the splits of a transactional table. Buckets are not pruned, because the file names of
+   * such a table do not reliably identify them.
+   */
   private Plan planTransactional(
       QuerySnapshot snapshot,
       TableSnapshot table,
@@ -187,8 +194,8 @@ public final class SplitPlanner {
   }
 
   /**
-   * Returns the partition with the schema that an Avro table may have in its table properties, as a
-   * serde property.
+   * Copies an Avro table's schema literal from the table properties into the partition's SerDe
+   * properties. Returns the partition unchanged if there is nothing to copy.
    */
   private static PartitionSnapshot withAvroSchema(
       TableSnapshot table, PartitionSnapshot partition) {

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Memory account of a reader that reads large pieces on an I/O thread. When memory is short,
- * operators of the same query spill to disk, which takes a moment. So a reservation waits for a
- * while before it fails.
+ * A memory account whose reservations wait for up to five seconds before they fail. When memory is
+ * short, the query's operators spill to disk, and the wait gives them time to do so. Used by
+ * readers that allocate large buffers on an I/O thread.
  */
 final class WaitingMemoryContext implements MemoryContext {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -25,8 +25,8 @@ final class WaitingMemoryContext implements MemoryContext {
   /**
    * Reserves memory; may block.
    *
-   * @throws io.nyala.spi.error.NyalaException MEMORY_LIMIT if there is not enough memory after a
-   *     while, or the reason of the cancellation
+   * @throws io.nyala.spi.error.NyalaException MEMORY_LIMIT if there is not enough memory at the end
+   *     of the wait; the cancellation error if the query is cancelled
    */
   @Override
   public void reserve(long bytes) {

@@ -97,9 +97,9 @@ public final class CommitLog {
   }
 
   /**
-   * Returns the commits that currently hide files from readers. Callers that arrive during a
-   * listing share the next one, so that many concurrent small queries do not ask the NameNode one
-   * by one.
+   * Returns the commits that currently hide files from readers. Callers that arrive while the
+   * commit directory is being listed wait and share the next listing, which saves NameNode calls
+   * when many small queries run concurrently.
    */
   public PendingCommits view() {
     long before = listingCount.get();
@@ -169,7 +169,8 @@ public final class CommitLog {
       cache.put(name, record);
       return record;
     } catch (FileNotFoundException e) {
-      // the state changed between listing and reading; the caller lists again if versions differ
+      // The record was renamed (its state changed) after the listing. The caller detects the
+      // changed version and lists again.
       return null;
     } catch (IOException e) {
       throw new NyalaException(
@@ -208,9 +209,9 @@ public final class CommitLog {
   }
 
   /**
-   * Writes the intent record of a write. The record is listed completely or not at all. Refused
-   * while a directory that the write needs is being moved: the directory is missing meanwhile, and
-   * the write would create it again.
+   * Writes the intent record of a write. The record appears atomically. Fails while a directory
+   * that the write needs is being moved, because the write would recreate the directory at its old
+   * path.
    *
    * @throws NyalaException STALE_SNAPSHOT if the directory of a table or partition is being moved
    */
@@ -237,8 +238,8 @@ public final class CommitLog {
   /**
    * Writes the commit decision, unless another coordinator has begun to roll the write back.
    * Exactly one of this method and {@link #beginRollback} succeeds. This method writes a temporary
-   * file, then checks that the intent record exists, then renames the temporary file. The other
-   * method first removes the intent record, then the temporary file.
+   * file, then checks that the intent record exists, then renames the temporary file. {@link
+   * #beginRollback} first removes the intent record, then the temporary file.
    */
   public void decide(CommitRecord record) {
     Path temporary = writeTemporary(record, CommitState.COMMIT);
@@ -250,9 +251,9 @@ public final class CommitLog {
   }
 
   /**
-   * Checks that nobody has begun to roll back a write that is not decided yet.
+   * Checks that the write's intent record still exists, which means that no rollback has begun.
    *
-   * @throws NyalaException STORAGE_ERROR if somebody has
+   * @throws NyalaException STORAGE_ERROR if a rollback has begun
    */
   public void requireIntent(CommitRecord record) {
     if (!isIn(record, CommitState.INTENT)) {
@@ -272,9 +273,9 @@ public final class CommitLog {
   }
 
   /**
-   * Prevents a write from being decided, so that it can be rolled back. Returns false if it was
-   * decided already. Also returns true if the write was rolled back before: a writer that was
-   * considered dead may have staged more files since.
+   * Blocks the write's commit decision, so that the write can be rolled back. Returns false if the
+   * decision is already stored. Also returns true if the write was rolled back before: a writer
+   * that was considered dead may have staged more files since.
    */
   public boolean beginRollback(CommitRecord intent) {
     advance(intent, CommitState.INTENT, CommitState.ROLLBACK);
@@ -282,7 +283,7 @@ public final class CommitLog {
     return !hasOutcome(intent);
   }
 
-  /** Returns whether the write was decided. */
+  /** Returns whether the write's commit decision has been stored. */
   public boolean hasOutcome(CommitRecord record) {
     return isIn(record, CommitState.COMMIT)
         || isIn(record, CommitState.APPLIED)
@@ -290,8 +291,8 @@ public final class CommitLog {
   }
 
   /**
-   * Like {@link #hasOutcome}, for a record that no other process changes now. Needs one NameNode
-   * call instead of three.
+   * Returns the result of {@link #hasOutcome} from a directory listing, with one NameNode call
+   * instead of three. Valid only if no other process is changing the record.
    */
   private static boolean isListedWithOutcome(CommitRecord record, FileStatus[] files) {
     Set<String> present = new HashSet<>();
@@ -315,7 +316,8 @@ public final class CommitLog {
     CancellationToken.beginChange();
     Path temporary = temporaryOf(target);
     FileSystem fileSystem = hdfs.fileSystem(directory);
-    hdfs.countNameNodeCalls(4); // create (with missing parents), add a block, sync, complete
+    // The four calls are: create (with missing parents), add a block, sync, complete.
+    hdfs.countNameNodeCalls(4);
     try {
       try (FSDataOutputStream out = fileSystem.create(temporary, true)) {
         out.write(content);
@@ -328,7 +330,7 @@ public final class CommitLog {
   }
 
   /**
-   * Checks that no write to a table, or to files at or below a location, is unfinished.
+   * Checks that all writes to a table, and to files at or below a location, have finished.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -427,7 +429,10 @@ public final class CommitLog {
         .toList();
   }
 
-  /** Changes the state of a record. Also returns true if the record had the new state already. */
+  /**
+   * Changes the state of a record. Returns true on success, or if the record already had the new
+   * state.
+   */
   public boolean advance(CommitRecord record, CommitState from, CommitState to) {
     Path target = path(record, to);
     return hdfs.rename(path(record, from), target) || hdfs.statusOrNull(target) != null;

@@ -17,8 +17,7 @@ import java.util.zip.CRC32;
  * @param owner name of the coordinator that writes; used together with {@code lockId} to determine
  *     whether the writer of an unfinished write is still alive
  * @param lockId metastore lock of the write, 0 if locks are turned off
- * @param hdfsUser the user as whom every step is done in HDFS, whichever coordinator does it; empty
- *     for the service's own user
+ * @param hdfsUser the HDFS user for all steps, on any coordinator; empty for the service's own user
  * @param tables at least one; a table may occur several times
  */
 public record CommitRecord(
@@ -53,8 +52,8 @@ public record CommitRecord(
    *     record: existing files that the write (LOAD DATA) moves into its staging directory, and
    *     moves back if it fails
    * @param deletes files that the write replaces; hidden from readers once the record is applied. A
-   *     newer file at one of these paths is hidden only if the record identifies the replaced files
-   *     by path alone, see {@link ReplacedFile}
+   *     newer file at the same path stays visible, unless the record stores only the path; see
+   *     {@link ReplacedFile}
    * @param partitions partitions to add or whose statistics change; for an unpartitioned table one
    *     with an empty name
    */
@@ -103,7 +102,10 @@ public record CommitRecord(
     return tables.get(0).table();
   }
 
-  /** Returns whether this record has the planned changes. An intent record has none yet. */
+  /**
+   * Returns whether this is a commit decision, which contains the planned changes. An intent record
+   * does not contain them.
+   */
   public boolean isDecision() {
     return tables.stream().anyMatch(change -> !change.partitions().isEmpty());
   }

@@ -5,13 +5,14 @@ import java.util.Locale;
 /** The states of a write. The file name of its record ends with the state in lower case. */
 public enum CommitState {
   /**
-   * The write is not decided. Staging files may exist, and the write is rolled back if its
-   * coordinator dies. Readers see the old state.
+   * The commit decision has not been stored. Staging files may exist, and the write is rolled back
+   * if its coordinator dies. Readers see the old state.
    */
   INTENT,
   /**
-   * The write is being rolled back, and its coordinator cannot decide it any more. A decided write
-   * also gets this state if HDFS refuses a step to its user permanently. Readers see the old state.
+   * The write is being rolled back, and its coordinator can no longer commit it. A write also
+   * enters this state after its commit decision if HDFS permanently denies its user one of the
+   * steps. Readers see the old state.
    */
   ROLLBACK,
   /**
@@ -20,8 +21,8 @@ public enum CommitState {
    */
   WITHDRAWN,
   /**
-   * The write is decided, and any coordinator that finds the record completes it. Readers still see
-   * the old state.
+   * The commit decision is stored, and any coordinator that finds the record completes the write.
+   * Readers still see the old state.
    */
   COMMIT,
   /** All moves and metastore changes are done. Readers see the new state. */

@@ -28,8 +28,8 @@ public final class PendingCommits {
   private final Map<TableName, String> tableVersions;
 
   /**
-   * The versions of changed directories. A version is made up of the ids and states of the writes
-   * that change the directory.
+   * A version string for each directory that a write changes. It consists of the ids and states of
+   * these writes.
    */
   private final NavigableMap<String, String> directoryVersions;
 
@@ -95,9 +95,9 @@ public final class PendingCommits {
   }
 
   /**
-   * Returns whether a replaced file is in the directory of a partition that the write itself adds.
-   * Nobody could read such a file before. The partition is added before its new files become
-   * visible, so its old files must be hidden already then.
+   * Returns whether a replaced file is in the directory of a partition that this write adds. Such a
+   * file was never visible. It must be hidden from the start, because the partition is added before
+   * the write's new files become visible.
    */
   private static boolean isInNewPartition(TableChange change, ReplacedFile file) {
     return change.partitions().stream()
@@ -117,9 +117,9 @@ public final class PendingCommits {
   }
 
   /**
-   * Returns a version string that changes whenever a commit that concerns the table, or files at or
-   * below the location, changes its state. A cached listing is valid only for the version under
-   * which it was made.
+   * Returns a version string for a table and a location. The string changes with each state change
+   * of a commit to the table or to files at or below the location. A cached listing is valid only
+   * for the version under which it was made.
    */
   public String version(TableName table, String location) {
     String own = tableVersions.getOrDefault(table, "");
@@ -132,8 +132,8 @@ public final class PendingCommits {
       return "";
     }
     String directory = normalize(location);
-    // '0' is the character after '/', so this range has all directories below. It may also have a
-    // few neighbours, which only causes an unnecessary listing.
+    // '0' is the character after '/', so this range contains all subdirectories. It may also
+    // contain a few sibling directories, which only causes an unnecessary listing.
     return String.join(",", directoryVersions.subMap(directory, directory + "0").values());
   }
 
@@ -159,8 +159,8 @@ public final class PendingCommits {
   }
 
   /**
-   * Throws if a missing directory is being moved, because a query would otherwise silently lose its
-   * rows.
+   * Checks that a directory is not missing merely because it is being moved. A query would
+   * otherwise treat it as empty and silently miss its rows.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -172,7 +172,7 @@ public final class PendingCommits {
     }
   }
 
-  /** Returns those of the files at a location that readers may see. */
+  /** Filters the files of a location, and returns those that readers may see. */
   public List<DataFile> visible(String location, List<DataFile> files) {
     if ((hiddenNewFiles.isEmpty() && replacedFiles.isEmpty())
         || directoryVersion(location).isEmpty()) {

@@ -30,8 +30,8 @@ public record ReplacedFile(String path, long fileId, long length, long modificat
   }
 
   /**
-   * Returns whether the file that currently has the path is the replaced file. An HDFS file keeps
-   * its identity if somebody appends to it.
+   * Returns whether the file that currently has the path is the replaced file. An HDFS file is
+   * still the same file after an append.
    */
   public boolean isSameFile(ReplacedFile present) {
     if (length < 0) {

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the commit records in HDFS. From these records a coordinator completes or undoes
- * the writes of another one that died, and readers learn which files they must ignore.
+ * Reads and writes the commit records in HDFS. A coordinator uses the records to complete or undo
+ * the writes of a coordinator that died. Queries use them to determine which files to ignore.
  *
  * <p>Old record formats must stay readable, because records of an earlier version may still wait
  * for recovery. The steps of a commit belong to {@code io.nyala.storage.commit}. Read {@link

@@ -21,14 +21,17 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The positions of the rows that UPDATE, DELETE or MERGE has matched and removed, for each data
- * file. Each sink collects the positions of its own rows, and the coordinator merges them. A row
- * that is matched twice is the error of a MERGE whose source has duplicates. Not thread-safe.
+ * file. Each sink collects the positions of its own rows, and the coordinator merges them. If a row
+ * is matched twice, the source of a MERGE has duplicates, and the statement fails. Not thread-safe.
  */
 public final class ChangedPositions {
-  /** Number of positions in one record of a report, which limits a record to about 1 MB. */
+  /**
+   * Size of the range of row positions that one report record covers. This limits a record to about
+   * 1 MB.
+   */
   private static final long POSITIONS_PER_RECORD = 1 << 22;
 
-  /** Heap bytes of a data file without its path and bitmaps. */
+  /** Heap bytes of the map entry for one data file, excluding its path and bitmaps. */
   private static final int FILE_BYTES = 256;
 
   /**
@@ -40,7 +43,10 @@ public final class ChangedPositions {
 
   private final TableName table;
 
-  /** The keys are the paths as the manifests spell them, in UTF-8. */
+  /**
+   * The positions by data file. Each key is the file's path exactly as in the manifest, encoded in
+   * UTF-8.
+   */
   private final Map<ByteBuffer, Positions> files = new HashMap<>();
 
   private long insertedRowCount;
@@ -50,7 +56,7 @@ public final class ChangedPositions {
   }
 
   /**
-   * Adds the existing rows of a batch, and counts the new ones.
+   * Records the positions of a batch's matched rows, and counts its inserted rows.
    *
    * @param changes the columns {@link IcebergWrite#CHANGE_COLUMNS}
    * @throws NyalaException MERGE_CARDINALITY
@@ -169,7 +175,9 @@ public final class ChangedPositions {
     return records;
   }
 
-  /** Returns the removed rows by the path of their data file. Files without any are left out. */
+  /**
+   * Returns the positions of the removed rows by data file path. Omits files without removed rows.
+   */
   public Map<String, RoaringBitmap> removedRows() {
     Map<String, RoaringBitmap> removed = new TreeMap<>();
     files.forEach(

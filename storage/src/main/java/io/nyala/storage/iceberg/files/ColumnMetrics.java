@@ -37,7 +37,8 @@ final class ColumnMetrics {
   private long nullCount;
   private long nanCount;
 
-  // The bounds so far. Only the fields for the column's physical kind are used.
+  // The lower and upper bounds so far. Only the pair of min and max fields for the column's vector
+  // type is used.
   private long minLong = Long.MAX_VALUE;
   private long maxLong = Long.MIN_VALUE;
   private double minDouble = Double.POSITIVE_INFINITY;
@@ -53,7 +54,10 @@ final class ColumnMetrics {
     this.mode = type.isNestedType() ? MetricsModes.None.get() : mode;
   }
 
-  /** Adds the first {@code count} rows that {@code rows} lists. */
+  /**
+   * Updates the metrics with the rows whose indexes are the first {@code count} entries of {@code
+   * rows}.
+   */
   void add(RowColumn column, int[] rows, int count) {
     if (mode instanceof MetricsModes.None) {
       return;
@@ -92,7 +96,10 @@ final class ColumnMetrics {
     }
   }
 
-  /** NaN is never a bound. Math.min and Math.max order -0.0 before 0.0, as Iceberg demands. */
+  /**
+   * Updates the bounds and counts NaNs, which are never bounds. Math.min and Math.max order -0.0
+   * before 0.0, as Iceberg demands.
+   */
   private void addDoubles(double[] values, int[] positions, int size) {
     for (int i = 0; i < size; i++) {
       double value = values[positions[i]];
@@ -135,7 +142,10 @@ final class ColumnMetrics {
     }
   }
 
-  /** Finds the bounds of the batch first, so that at most two values are copied. */
+  /**
+   * Updates the bounds of a string or binary column. Finds the batch's minimum and maximum first,
+   * so that at most two values are copied.
+   */
   private void addBytes(BytesVector values, int[] positions, int size) {
     int smallest = positions[0];
     int greatest = positions[0];

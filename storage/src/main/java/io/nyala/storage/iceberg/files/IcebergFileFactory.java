@@ -42,7 +42,9 @@ public final class IcebergFileFactory {
    */
   private static final int MAX_DIRECTORY_NAME_LENGTH = 200;
 
-  /** Columns that Iceberg itself defines have ids from this one on ("Reserved Field IDs"). */
+  /**
+   * The lowest field id of Iceberg's own metadata columns (specification, "Reserved Field IDs").
+   */
   private static final int FIRST_RESERVED_FIELD_ID = Integer.MAX_VALUE - 199;
 
   private final HdfsAccess hdfs;
@@ -55,8 +57,10 @@ public final class IcebergFileFactory {
   private final long targetFileBytes;
 
   /**
-   * @param hdfs acts as the user who writes
-   * @param write has an {@link IcebergWrite}
+   * Creates the factory for one write.
+   *
+   * @param hdfs file system access as the writing user
+   * @param write must contain an {@link IcebergWrite}
    */
   public IcebergFileFactory(HdfsAccess hdfs, StorageConfig config, WriteSpec write) {
     IcebergWrite iceberg = write.iceberg().orElseThrow();
@@ -152,8 +156,8 @@ public final class IcebergFileFactory {
   }
 
   /**
-   * Returns which metrics a column gets. Reserved columns get complete bounds, by which readers
-   * find the data files to which a position delete file applies.
+   * Returns which metrics a column gets. Iceberg's reserved columns, such as {@code file_path}, get
+   * untruncated bounds. Readers use these bounds to match a position delete file to its data files.
    */
   private MetricsModes.MetricsMode metricsMode(Types.NestedField column) {
     return column.fieldId() >= FIRST_RESERVED_FIELD_ID

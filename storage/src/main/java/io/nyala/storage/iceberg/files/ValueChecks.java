@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks what Iceberg's schema demands and SQL types do not express: required fields are not NULL,
- * and values of the type {@code fixed} have their exact length. Immutable.
+ * Checks the constraints of Iceberg's schema that SQL types cannot express: required fields must
+ * not be NULL, and {@code fixed} values must have the declared length. Immutable.
  */
 final class ValueChecks {
   private final TableName table;
@@ -24,7 +24,7 @@ final class ValueChecks {
   }
 
   /**
-   * Checks the first {@code count} rows that {@code rows} lists.
+   * Checks the rows whose indexes are the first {@code count} entries of {@code rows}.
    *
    * @throws NyalaException CONSTRAINT_VIOLATED
    */

@@ -24,9 +24,9 @@ import org.apache.iceberg.util.ByteBuffers;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What the sinks of a write have produced, decoded from {@link SinkReport#icebergRecords}. Each
- * record describes a new data file, the changed rows of an existing one, or the number of rows that
- * MERGE inserts.
+ * The combined results of the tasks (sinks) that wrote to an Iceberg table, decoded from {@link
+ * SinkReport#icebergRecords}. Each record describes a new data file, the changed rows of an
+ * existing one, or the number of rows that MERGE inserts.
  */
 public record WriteReport(List<DataFile> dataFiles, ChangedPositions changedPositions) {
   private static final int DATA_FILE = 0;

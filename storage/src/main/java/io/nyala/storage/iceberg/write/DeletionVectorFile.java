@@ -41,7 +41,10 @@ import org.roaringbitmap.IntConsumer;
  * specification describes them.
  */
 final class DeletionVectorFile {
-  /** A blob has this snapshot id and sequence number if the commit assigns the real ones. */
+  /**
+   * Placeholder for a blob's snapshot id and sequence number, which are not known before the
+   * commit.
+   */
   private static final long INHERITED = -1;
 
   private static final int BATCH_ROWS = 4_096;
@@ -53,8 +56,9 @@ final class DeletionVectorFile {
   }
 
   /**
-   * Writes a vector for each data file. A data file may have only one vector, which replaces all
-   * its position deletes. So each vector also contains the rows that were deleted before.
+   * Writes a deletion vector for each data file. Each vector also includes the rows that earlier
+   * statements deleted, because a data file may have only one vector, and that vector supersedes
+   * all position deletes of the file.
    */
   List<DeleteFile> writeWithEarlierDeletes(
       List<RowChanges.ChangedFile> files, MemoryContext memory) {

@@ -12,8 +12,8 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.util.PartitionMap;
 
 /**
- * Replaces data files by new ones with the same rows, which a query of the caller copies. These
- * files are rewritten:
+ * Compacts an Iceberg table by replacing data files with new files that contain the same rows. The
+ * caller runs the query that copies the rows. These files are rewritten:
  *
  * <ul>
  *   <li>files that have deleted rows
@@ -67,7 +67,7 @@ public final class FileRewrite {
   /**
    * Commits the replacement. All delete files are dropped, because every data file to which one
    * applies is rewritten. The new files get the sequence number of the snapshot that was read, so
-   * that equality deletes that others have committed since still apply to them.
+   * that they remain subject to equality deletes committed by other writers in the meantime.
    */
   public void commit() {
     Snapshot read = Objects.requireNonNull(write.state().snapshot());

@@ -58,7 +58,10 @@ import org.slf4j.LoggerFactory;
 public final class IcebergTableWrite implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IcebergTableWrite.class);
 
-  /** Number of times that a commit begins again after the library has used up its own retries. */
+  /**
+   * Maximum number of commit attempts. Within each attempt, Iceberg's library also retries on its
+   * own.
+   */
   private static final int MAX_COMMIT_ROUNDS = 10;
 
   private final IcebergWriter.Services services;
@@ -110,7 +113,7 @@ public final class IcebergTableWrite implements AutoCloseable {
     return specs.forRows(rows, decision);
   }
 
-  /** Adds the data files of a query to the commit. Returns their number of rows. */
+  /** Adds the data files of a query to the commit. Returns the number of rows in these files. */
   public long addFiles(SinkReport report) {
     return add(report).dataFiles().stream().mapToLong(DataFile::recordCount).sum();
   }
@@ -141,7 +144,7 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /**
-   * Checks that INSERT OVERWRITE can tell which rows it replaces. Hive refuses the same tables.
+   * Checks that INSERT OVERWRITE can determine which rows to replace. Hive refuses the same tables.
    *
    * @throws NyalaException NOT_SUPPORTED
    */
@@ -173,8 +176,8 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /**
-   * Commits the new files in place of the partitions in which they are, or of all rows of an
-   * unpartitioned table.
+   * Commits the new files as a replacement for the partitions that they belong to. In an
+   * unpartitioned table, they replace all rows.
    *
    * @param namedPartition the values of all partition fields if the statement gives them, else
    *     empty. Such a partition is replaced even if it gets no rows
@@ -239,7 +242,8 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /**
-   * Takes the result of the query of UPDATE, DELETE or MERGE.
+   * Accepts the files and row positions that the query of an UPDATE, DELETE or MERGE has produced,
+   * and returns the changes to commit.
    *
    * @param scans the query's scans of this table
    * @throws NyalaException MERGE_CARDINALITY
@@ -259,7 +263,7 @@ public final class IcebergTableWrite implements AutoCloseable {
   /**
    * Commits a change of the table's files.
    *
-   * @param change builds the change; called again for each round
+   * @param change builds the change; called again for each attempt
    */
   void commit(Supplier<SnapshotUpdate<?>> change) {
     for (int round = 1; ; round++) {
@@ -279,7 +283,8 @@ public final class IcebergTableWrite implements AutoCloseable {
         uncommittedPaths.clear();
         return;
       } catch (CommitStateUnknownException e) {
-        uncommittedPaths.clear(); // the table may refer to the new files
+        // The commit may have succeeded, so close() must not delete the new files.
+        uncommittedPaths.clear();
         throw IcebergCatalog.translate(name, e);
       } catch (RuntimeException e) {
 
@@ -293,8 +298,8 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /**
-   * Checks that the statement was planned for the table's present columns and partition spec. Tags
-   * and privileges were decided by the names of these columns.
+   * Checks that the statement was planned for the table's present columns and partition spec. The
+   * statement's security tags and privileges were evaluated for the column names at planning time.
    */
   void requireSameDefinition() {
     TableMetadata planned = state().metadata();
@@ -312,7 +317,8 @@ public final class IcebergTableWrite implements AutoCloseable {
   }
 
   /**
-   * Checks that no rollback or expiry has removed the snapshot from which conflicts are searched.
+   * Checks that the snapshot that the statement read is still an ancestor of the current one.
+   * Conflict detection starts at that snapshot, and a rollback or expiry may have removed it.
    */
   private void requireReadSnapshotInHistory() {
     OptionalLong read = readSnapshotId();
@@ -328,7 +334,7 @@ public final class IcebergTableWrite implements AutoCloseable {
     return snapshot == null ? OptionalLong.empty() : OptionalLong.of(snapshot.snapshotId());
   }
 
-  /** Returns the result of a call of the library. Translates its exceptions for the client. */
+  /** Runs a call to Iceberg's library, and converts its exceptions into errors for the client. */
   <T> T translated(Supplier<T> call) {
     try {
       return call.get();

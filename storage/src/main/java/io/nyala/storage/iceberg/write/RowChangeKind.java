@@ -19,14 +19,17 @@ public enum RowChangeKind {
 
   /**
    * Returns whether the statement rewrites the data files of the changed rows instead of adding
-   * delete files. That is Iceberg's default, and format version 1 has no other way.
+   * delete files. Copy-on-write is Iceberg's default, and the only mode in format version 1.
    */
   public boolean isCopyOnWrite(IcebergSnapshot table) {
     return table.metadata().formatVersion() < 2
         || !"merge-on-read".equalsIgnoreCase(table.metadata().property(modeProperty, "").trim());
   }
 
-  /** Returns whether rows that others have added meanwhile are a conflict, which is the default. */
+  /**
+   * Returns whether the isolation level is serializable, the default. At that level, rows added by
+   * concurrent writers can make the commit fail.
+   */
   boolean isSerializable(IcebergSnapshot table) {
     return !"snapshot".equalsIgnoreCase(table.metadata().property(isolationProperty, "").trim());
   }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Removes the old rows of UPDATE, DELETE or MERGE, and commits that together with the new rows. A
- * data file that loses all its rows is dropped. For other files, the table's mode decides:
+ * Removes the old rows of UPDATE, DELETE or MERGE, and commits the removal together with the new
+ * rows. A data file that loses all its rows is dropped. For other files, the table's mode decides:
  *
  * <ul>
  *   <li>Merge-on-read adds position delete files, or deletion vectors in format version 3.
@@ -44,7 +44,10 @@ public final class RowChanges {
   private final IcebergTableWrite write;
   private final RowChangeKind kind;
 
-  /** Selects all rows that the statement may have read. Only changes of these rows conflict. */
+  /**
+   * A filter that matches every row that the statement may have read. A concurrent commit conflicts
+   * only if it affects such rows.
+   */
   private final Expression readRows;
 
   private final List<FileScanTask> emptiedFiles = new ArrayList<>();
@@ -98,8 +101,9 @@ public final class RowChanges {
   }
 
   /**
-   * Returns the changed files for a scan that must copy their remaining rows. The removed rows
-   * reach the executors as deletion vectors in a temporary file.
+   * Returns the partly changed files, for the scan that copies their remaining rows. Writes the
+   * positions of the removed rows to a temporary file of deletion vectors, so that executors skip
+   * these rows.
    */
   public List<ScannedFile> filesToCopy(ScanSpec scan) {
     String path = write.newFilePath("", "-temporary.puffin");
@@ -136,7 +140,8 @@ public final class RowChanges {
   /**
    * Writes the delete files, if any, and commits.
    *
-   * @param memory charged with earlier deletes while they are merged into deletion vectors
+   * @param memory accounts for the earlier deletes that are held in memory while they are merged
+   *     into deletion vectors
    * @param beforeCommit runs when all files are written
    */
   public void commit(MemoryContext memory, Runnable beforeCommit) {
@@ -204,7 +209,10 @@ public final class RowChanges {
     return kind.isSerializable(write.state()) ? delta.validateNoConflictingDataFiles() : delta;
   }
 
-  /** Returns the delete files that apply to one of the given data files and to no other. */
+  /**
+   * Returns the file-scoped delete files of the given data files. A file-scoped delete file applies
+   * to exactly one data file.
+   */
   private static DeleteFileSet fileScopedDeletes(List<FileScanTask> files) {
     return DeleteFileSet.of(
         files.stream()

@@ -34,12 +34,15 @@ import org.apache.iceberg.TableUtil;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
-/** Describes writes to Iceberg tables for the planner and the executors. */
+/**
+ * Builds the {@link WriteSpec} that the planner and the executors need for a write to an Iceberg
+ * table.
+ */
 final class WriteSpecs {
   /** Largest number of partitions that one task writes. */
   private static final int MAX_PARTITIONS_PER_TASK = 100_000;
 
-  /** The names under which Nyala's file writers know Iceberg's table properties. */
+  /** Maps Iceberg's table properties to the equivalent properties of Nyala's file writers. */
   private static final Map<String, String> WRITER_PROPERTIES =
       Map.of(
           TableProperties.PARQUET_COMPRESSION, "parquet.compression",
@@ -131,7 +134,8 @@ final class WriteSpecs {
       Type type = spec.partitionType().fields().get(i).type();
       IcebergWrite.PartitionFunction function = partitionFunction(schema, spec.fields().get(i));
       functions.add(function);
-      // day() is a DATE in Iceberg's schema, but its function returns the number of the day
+      // Iceberg's schema declares the day transform as DATE, but the function iceberg_day returns
+      // an INT day number.
       boolean isInteger = function.column() < 0 || function.name().equals("iceberg_day");
       partitionColumns.add(
           new Column("partition " + i, isInteger ? DataType.INT : IcebergTypes.of(type), ""));

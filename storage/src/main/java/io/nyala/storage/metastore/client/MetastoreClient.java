@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A bounded pool of metastore connections that reconnects after a failure. Reads are retried over a
  * new connection until the retry time ends. Changes are sent at most once, over a connection that
- * has just answered. A cancellation interrupts reads, and changes that were not sent yet.
- * Thread-safe; blocks its callers.
+ * has just passed a liveness check. A cancellation interrupts reads, and changes that were not sent
+ * yet. Thread-safe; blocks its callers.
  */
 public final class MetastoreClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreClient.class);
@@ -98,8 +98,8 @@ public final class MetastoreClient implements AutoCloseable {
    */
   public <T> T change(TableName table, String what, MetastoreCall<T> call) {
     if (TemporaryMetastore.keeps(table)) {
-      // Stops a cancelled statement before the change. Otherwise the cancellation would be detected
-      // only when the table's files are removed.
+      // Stop a cancelled statement before it changes the temporary table. Otherwise the
+      // cancellation would be detected only later, while the table's files are being removed.
       CancellationToken.beginChange();
       return temporary.run(what, call);
     }

@@ -17,8 +17,8 @@ import org.apache.thrift.TException;
 /** Translates the metastore's exceptions into errors with the wording that Hive uses. */
 final class MetastoreErrors {
   /**
-   * The metastore's message lists materialized views after these words. The list is cut off,
-   * because a user who may drop a table may not be allowed to know the views that read it.
+   * The metastore's message lists materialized views after these words. Nyala removes the list,
+   * because the user who drops a table may not be permitted to see the views that depend on it.
    */
   private static final String VIEW_LIST_MARKER = "following materialized views";
 

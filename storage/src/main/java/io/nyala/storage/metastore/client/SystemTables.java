@@ -36,9 +36,9 @@ import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of the database {@link SystemDatabase}, which the server itself provides. They are
- * reached through the metastore's own calls, so that code that lists, describes or reads tables
- * needs no special case. The metastore may have a database of the same name with other tables; Hive
+ * The tables of the database {@link SystemDatabase}, which the server itself provides. This class
+ * emulates the metastore's Thrift interface for them, so listing, describing and reading them needs
+ * no special case. The metastore may have a database of the same name with other tables; Hive
  * creates one. Thread-safe.
  */
 public final class SystemTables {
@@ -52,10 +52,7 @@ public final class SystemTables {
               new Class<?>[] {ThriftHiveMetastore.Iface.class},
               (proxy, method, arguments) -> handleCall(method.getName(), arguments));
 
-  /**
-   * Where the rows of a system table are stored, as JSON objects whose members are named for the
-   * columns.
-   */
+  /** The storage of a system table's rows. Each row is a JSON object with one member per column. */
   public sealed interface Rows {
     /**
      * Rows in the memory of this process.

@@ -40,16 +40,16 @@ import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps temporary tables in the memory of this process. They are reached through the metastore's
- * own calls, so that code that changes or reads a table need not know where the table is kept. Each
- * table has an internal name that no session can guess and no database can have. Sessions translate
- * the names that their statements use into internal names. Thread-safe.
+ * Keeps temporary tables in the memory of this process. This class emulates the metastore's Thrift
+ * interface for them, so callers handle temporary and permanent tables alike. Each table has an
+ * internal name that no session can guess and no database can have. Sessions translate the names
+ * that their statements use into internal names. Thread-safe.
  */
 public final class TemporaryMetastore {
   private static final String PREFIX = "/temporary-";
 
   private final Map<String, TemporaryTable> tables =
-      new HashMap<>(); // guarded by this; by database
+      new HashMap<>(); // guarded by this; keyed by the database part of the internal name
   private final SecureRandom random = new SecureRandom();
   private final InstantSource clock;
   private final TemporaryDirectories directories;
@@ -121,7 +121,7 @@ public final class TemporaryMetastore {
     }
   }
 
-  /** Answers the metastore calls that tables without transactions need. */
+  /** Emulates the metastore calls that non-transactional tables need. */
   private synchronized @Nullable Object handleCall(String method, Object[] arguments)
       throws TException {
     return switch (method) {
@@ -302,8 +302,8 @@ public final class TemporaryMetastore {
   }
 
   /**
-   * Removes directories that belong to no table, left by this coordinator or by coordinators that
-   * died.
+   * Removes the temporary directories that belong to no table. They were left behind by this
+   * coordinator or by coordinators that died.
    */
   public synchronized void sweep() {
     directories.sweep(

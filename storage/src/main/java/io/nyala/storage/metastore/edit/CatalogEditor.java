@@ -106,8 +106,8 @@ public final class CatalogEditor {
 
   /**
    * Creates a table as Hive 4 does. Temporary and transactional tables are managed; all others
-   * become external tables. If the statement did not say EXTERNAL, such a table gets {@code
-   * external.table.purge}, so that DROP TABLE deletes its files.
+   * become external tables. An external table whose statement lacks the keyword EXTERNAL gets
+   * {@code external.table.purge}, so that DROP TABLE deletes its files.
    *
    * @return false if the table exists already and {@code ifNotExists} is true
    * @throws NyalaException TABLE_EXISTS; ACCESS_DENIED if HDFS does not let the user create the
@@ -295,8 +295,8 @@ public final class CatalogEditor {
   }
 
   /**
-   * Removes the table from the cache if this process deletes its directories itself: the locations
-   * must then be those that the metastore has at this moment.
+   * Removes the table from the cache if Nyala, and not the metastore, deletes its directories. The
+   * deletion must use the metastore's current locations and not cached ones.
    */
   private void invalidateLocations(TableName name) {
     if (!files.isManagedByMetastore()) {
@@ -314,8 +314,8 @@ public final class CatalogEditor {
   }
 
   /**
-   * Returns the directories that are deleted with a table: its own, and those of partitions that
-   * lie outside of it.
+   * Returns the directories that are deleted with a table: the table's directory, and the partition
+   * directories outside of it.
    */
   private List<String> ownedDirectories(Optional<TableSnapshot> dropped) {
     if (dropped.filter(CatalogEditor::isDataDeletedOnDrop).isEmpty()) {
@@ -478,8 +478,8 @@ public final class CatalogEditor {
         empty.stream().map(partition -> PartitionNames.name(keys, partition.values())).toList(),
         false);
     catalog.invalidate(table.name());
-    // A concurrent writer creates the partition's directory before it looks the partition up. So if
-    // a directory exists again, its partition is added again.
+    // Add a partition again if its directory has reappeared. A concurrent writer may be using it,
+    // because writers create the directory before they look up the partition.
     List<NewPartition> filled =
         empty.stream()
             .filter(partition -> files.exists(partition.location().orElseThrow()))

@@ -115,7 +115,8 @@ public final class DatabaseEditor {
 
   /**
    * Drops a database and its directory. With impersonation, the directory is removed only if it is
-   * empty. The same holds if an Iceberg table of another database has its files there.
+   * empty. The directory is also kept if it contains files of an Iceberg table from another
+   * database.
    *
    * @throws NyalaException DDL_FAILED if the database has tables and {@code cascade} is false;
    *     ACCESS_DENIED if HDFS does not let the user delete the files of a table
@@ -150,9 +151,9 @@ public final class DatabaseEditor {
 
   /**
    * Drops the managed tables of a database one by one, after the materialized views that may read
-   * them. The metastore deletes a table's directory as the service, but a database's managed
-   * directory as its own user (HMSHandler.drop_database_core), who may not be allowed to delete the
-   * service's files. It would then only log the failure, and the rows would stay.
+   * them. The metastore deletes a table's directory as Nyala's service user. It deletes a
+   * database's managed directory as the metastore's own user (HMSHandler.drop_database_core), who
+   * may lack the permission. The metastore would only log that failure, and the data would remain.
    */
   private void dropManagedTables(String database) {
     catalog.invalidateAll();
@@ -179,8 +180,8 @@ public final class DatabaseEditor {
   }
 
   /**
-   * With impersonation, checks that HDFS lets the user create files at the location that new tables
-   * of a database will get.
+   * With impersonation, checks that HDFS lets the user create files in the directory where a
+   * database's new tables will be placed.
    *
    * @throws NyalaException ACCESS_DENIED
    */

@@ -190,7 +190,10 @@ public final class EstimateWriter {
     };
   }
 
-  /** Stores a figure, or adds it to the stored one. An unknown figure stays unknown. */
+  /**
+   * Stores a count or size, or adds it to the stored value. An unknown stored value stays unknown
+   * when something is added.
+   */
   private static void putOrAdd(
       Map<String, String> parameters, String key, long figure, boolean total) {
     String stored = total ? "0" : parameters.getOrDefault(key, "");

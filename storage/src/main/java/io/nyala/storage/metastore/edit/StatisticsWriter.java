@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores statistics in the metastore, after commits and for ANALYZE. Every method may be repeated.
- * Thread-safe; blocks on the metastore.
+ * Stores statistics in the metastore, after commits and for ANALYZE. Every method can safely be
+ * retried. Thread-safe; blocks on the metastore.
  */
 public final class StatisticsWriter {
   private static final Logger LOG = LoggerFactory.getLogger(StatisticsWriter.class);

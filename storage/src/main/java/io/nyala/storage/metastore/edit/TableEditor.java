@@ -212,9 +212,9 @@ public final class TableEditor {
   }
 
   /**
-   * Renames a table without letting the metastore move its directory. For this, the property {@link
-   * CatalogEditor#TRANSLATED} is removed with the same call, and set again afterwards. If only the
-   * second step fails, the table is renamed anyway.
+   * Renames a table without letting the metastore move its directory. The rename call removes the
+   * property {@link CatalogEditor#TRANSLATED}, and a second call restores it. If the second call
+   * fails, the table stays renamed.
    *
    * @param location the table's new location, if it has changed
    */
@@ -296,8 +296,8 @@ public final class TableEditor {
     Map<String, String> stored = before.isSetParameters() ? before.getParameters() : Map.of();
     if ("false".equalsIgnoreCase(stored.get("engine.hive.lock-enabled"))
         && stored.containsKey("metadata_location")) {
-      // Iceberg writers do not lock this table. The change is made conditional, so that it fails
-      // instead of overwriting a concurrent commit (HIVE-26882).
+      // Iceberg writers do not lock this table. Make the change conditional on the current metadata
+      // file, so that it fails instead of overwriting a concurrent commit (HIVE-26882).
       environment.putToProperties("expected_parameter_key", "metadata_location");
       environment.putToProperties("expected_parameter_value", stored.get("metadata_location"));
     }
@@ -341,8 +341,8 @@ public final class TableEditor {
   }
 
   /**
-   * Converts a plain table into a full ACID table. The metastore checks the names of its files, and
-   * leaves the first ten million write ids unused.
+   * Converts a plain table into a full ACID table. The metastore validates the names of the table's
+   * files and skips the first ten million write ids.
    *
    * @param changes further parameters to set, or to remove if their value is null
    */

@@ -61,8 +61,8 @@ final class TableFiles {
   }
 
   /**
-   * Checks that a user is set: with impersonation, table directories are never changed as the
-   * service.
+   * Checks that an impersonated user is set. With impersonation on, table directories must never be
+   * changed as the service user.
    */
   private void requireUser() {
     if (hdfs.user().isEmpty()) {

@@ -18,8 +18,8 @@ import java.util.Map;
  */
 public final class BinaryColumnTypes {
   /**
-   * Prefix of the serde properties that mark a changed column of a partition. The column's position
-   * follows; the value is the type in the files.
+   * Prefix of the SerDe properties that mark a partition's column whose type has changed. The
+   * property name ends with the column's position, and the value is the type stored in the files.
    */
   private static final String CHANGED_COLUMN_PREFIX = "nyala.changed.column.";
 
@@ -46,7 +46,7 @@ public final class BinaryColumnTypes {
   }
 
   /**
-   * Checks new columns of a table.
+   * Checks that a table's existing files can be read with its new column types.
    *
    * @throws NyalaException NOT_SUPPORTED if existing files cannot be read with them
    */

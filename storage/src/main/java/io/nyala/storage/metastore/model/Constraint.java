@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param name empty to let the metastore choose a name
  * @param columns the constrained columns; empty for a CHECK constraint of the whole table
  * @param parent the table that a foreign key refers to
- * @param parentColumns parallel to {@code columns}; empty unless this is a foreign key
+ * @param parentColumns the referenced columns, in the order of {@code columns}; empty unless this
+ *     is a foreign key
  * @param expression HiveQL text of a DEFAULT or CHECK constraint
  * @param enabled whether INSERT enforces the constraint; always false for keys
  * @param rely whether optimizers may rely on the constraint

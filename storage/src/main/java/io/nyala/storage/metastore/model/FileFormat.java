@@ -73,7 +73,7 @@ public enum FileFormat {
   /** A second keyword for the same format; empty if there is none. */
   private final String alias;
 
-  /** Creates a format that has the files of another format, with another serde. */
+  /** Creates a format with the file layout of the format {@code files} and a different SerDe. */
   FileFormat(FileFormat files, String serde) {
     this(files.kind, files.inputFormat, files.outputFormat, serde);
   }
@@ -122,7 +122,7 @@ public enum FileFormat {
     };
   }
 
-  /** Returns the kind by which readers and writers are chosen. */
+  /** Returns the kind of this format, which selects the reader and writer. */
   public Kind kind() {
     return kind;
   }
@@ -131,7 +131,7 @@ public enum FileFormat {
     return inputFormat;
   }
 
-  /** Returns the storage format of a table with the given serde properties. */
+  /** Converts this format into a {@link StorageFormat} with the given SerDe properties. */
   public StorageFormat with(Map<String, String> serdeProperties) {
     Map<String, String> all = new java.util.LinkedHashMap<>(serdeProperties);
     all.putIfAbsent("serialization.format", serdeProperties.getOrDefault("field.delim", "1"));

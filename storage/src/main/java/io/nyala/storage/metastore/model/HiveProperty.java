@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  * @param name the property, or a common prefix of several properties if it ends with {@code *}
  * @param state how Nyala treats the property
  * @param affectsReading whether the property decides which values are read from files
- * @param acceptedValue a value of a refused property that is accepted because it requests nothing;
- *     empty if there is none
+ * @param acceptedValue for a refused property, the one value that is still accepted because it
+ *     leaves the feature off; empty if there is none
  * @param note a sentence for users
  */
 public record HiveProperty(
@@ -37,7 +37,10 @@ public record HiveProperty(
   private static final String ENCRYPTION =
       "Files would be written as plain text. Use an encryption zone of HDFS.";
 
-  /** All properties with a meaning. An exact name stands before the prefixes that match it. */
+  /**
+   * All properties that have a meaning in Hive. An exact name comes before any prefix that matches
+   * it.
+   */
   public static final List<HiveProperty> ALL =
       List.of(
           affectingReads(

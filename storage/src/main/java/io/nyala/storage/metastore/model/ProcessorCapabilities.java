@@ -12,9 +12,9 @@ import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
  * The table features that Nyala declares to the metastore, and the checks of the metastore's
- * answer. The metastore compares them with the needs of a table and sets the table's access type
- * (MetastoreDefaultTransformer in Hive 4.0.1). It returns the table in any case, so the client must
- * obey the access type. Hive 3.1 sets none.
+ * answer. The metastore compares the declared features with those that a table requires, and sets
+ * the table's access type, such as read-only (MetastoreDefaultTransformer in Hive 4.0.1). It
+ * returns the table in any case, so the client must obey the access type. Hive 3.1 sets none.
  */
 public final class ProcessorCapabilities {
   /**

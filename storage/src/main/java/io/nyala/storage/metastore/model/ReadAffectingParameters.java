@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * Recognizes table parameters that change how files are read. For example, {@code
- * parquet.column.index.access} makes a column show the values of the file column at its position
- * instead of the one with its name.
+ * parquet.column.index.access} matches table columns to file columns by position instead of by
+ * name.
  */
 public final class ReadAffectingParameters {
   /**

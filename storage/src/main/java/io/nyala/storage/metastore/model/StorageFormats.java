@@ -54,7 +54,10 @@ public final class StorageFormats {
     return FileFormat.CSV.with(serdeProperties);
   }
 
-  /** Returns whether the columns are the groups of a regular expression. */
+  /**
+   * Returns whether the format uses RegexSerDe, which reads each column from a capturing group of a
+   * regular expression.
+   */
   public static boolean isRegex(StorageFormat format) {
     return format.serdeLibrary().equals(REGEX) || format.serdeLibrary().equals(CONTRIB_REGEX);
   }

@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * The parsed value of Hive's table or partition parameter {@code COLUMN_STATS_ACCURATE}. It lists
- * which stored statistics cover all rows, because nobody changed the rows without updating the
- * statistics.
+ * the stored statistics that are up to date, meaning that every change of the rows has also updated
+ * them.
  *
  * @param basic whether the row count is accurate
  * @param columns names of the columns whose statistics are accurate

@@ -38,8 +38,8 @@ public final class StatisticsStore {
   public static final String ENGINE = "hive";
 
   /**
-   * Largest number of partitions times columns whose statistics are read one by one and merged in
-   * this process.
+   * Limit on partitions times columns. Up to this limit, statistics are read per partition and
+   * merged in this process; above it, the metastore merges them.
    */
   private static final long MAX_LOCALLY_MERGED = 2_000;
 
@@ -78,8 +78,8 @@ public final class StatisticsStore {
   }
 
   /**
-   * Returns the row count, or empty if it is unknown. A count of 0 beside non-empty files means
-   * unknown: Hive's LOAD DATA stores it without counting the rows.
+   * Returns the row count, or empty if it is unknown. A count of 0 is treated as unknown if there
+   * are non-empty files, because Hive's LOAD DATA stores 0 without counting the rows.
    */
   private static OptionalLong rowCount(Map<String, String> parameters) {
     OptionalLong rows = parseNumber(parameters, ROW_COUNT);
@@ -111,9 +111,9 @@ public final class StatisticsStore {
   }
 
   /**
-   * Returns column statistics, merged over those of the given partitions that have any. The
-   * statistics of few partitions are merged here by their sketches; those of many partitions are
-   * merged by the metastore, whose numbers of distinct values may be less exact.
+   * Returns column statistics merged over the given partitions. Partitions without statistics are
+   * skipped. The statistics of few partitions are merged here by their sketches; those of many
+   * partitions are merged by the metastore, whose numbers of distinct values may be less exact.
    */
   public Map<String, ColumnSummary> columns(
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {
