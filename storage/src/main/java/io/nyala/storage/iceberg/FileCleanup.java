@@ -297,14 +297,14 @@ public final class FileCleanup {
     }
 
     boolean contains(String file) {
-      String normal;
+      String normalized;
       try {
-        normal = edit.catalog().normalize(file);
+        normalized = edit.catalog().normalize(file);
       } catch (NyalaException e) {
         return false; // the file is in a file system or directory that tables cannot use
       }
-      String path = pathOf(normal) + "/";
-      return normal.startsWith(location + "/")
+      String path = pathOf(normalized) + "/";
+      return normalized.startsWith(location + "/")
           && nestedTablePaths.stream().noneMatch(path::startsWith);
     }
   }

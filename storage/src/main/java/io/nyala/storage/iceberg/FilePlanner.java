@@ -63,7 +63,7 @@ final class FilePlanner {
   private final @Nullable NameMapping mapping;
 
   /** The primitive fields that the scan or its equality deletes read, by field id. */
-  private final Map<Integer, NestedField> leaves = new HashMap<>();
+  private final Map<Integer, NestedField> primitiveFields = new HashMap<>();
 
   private final Map<Integer, Literal> defaults = new HashMap<>();
 
@@ -79,8 +79,8 @@ final class FilePlanner {
     this.hdfs = hdfs;
     this.statuses = statuses;
     this.places = snapshot.source().places();
-    String text = snapshot.metadata().properties().get(TableProperties.DEFAULT_NAME_MAPPING);
-    this.mapping = text == null ? null : NameMappingParser.fromJson(text);
+    String mappingJson = snapshot.metadata().properties().get(TableProperties.DEFAULT_NAME_MAPPING);
+    this.mapping = mappingJson == null ? null : NameMappingParser.fromJson(mappingJson);
   }
 
   /** Returns what executors need to read the given files, ordered by path. */
@@ -88,14 +88,14 @@ final class FilePlanner {
     Map<String, String> paths = new HashMap<>();
     Map<String, Long> lengths = new HashMap<>();
     for (FileScanTask task : tasks) {
-      note(task.file(), paths, lengths);
-      task.deletes().forEach(delete -> note(delete, paths, lengths));
+      checkAndRecordFile(task.file(), paths, lengths);
+      task.deletes().forEach(delete -> checkAndRecordFile(delete, paths, lengths));
     }
     Map<String, DataFile> found = statuses.find(hdfs, lengths);
     List<FieldId> columns =
         scan.output().stream()
             .filter(ScanColumn::isStored)
-            .map(column -> read(snapshot.schema().columns().get(column.ordinal())))
+            .map(column -> recordColumnRead(snapshot.schema().columns().get(column.ordinal())))
             .collect(Collectors.toUnmodifiableList());
     List<ScannedFile> files = new ArrayList<>(tasks.size());
     for (FileScanTask task : tasks) {
@@ -103,7 +103,7 @@ final class FilePlanner {
       for (DeleteFile delete : task.deletes()) {
         applied.add(
             deletes.computeIfAbsent(
-                delete, file -> delete(file, found.get(paths.get(file.location())).reference())));
+                delete, file -> toDelete(file, found.get(paths.get(file.location())).reference())));
       }
       String recorded = task.file().location();
       files.add(
@@ -135,7 +135,7 @@ final class FilePlanner {
     List<FileScanTask> tasks = new ArrayList<>();
     long count = 0;
     try (CloseableIterable<FileScanTask> planned =
-        new ChosenState(snapshot, new MetadataFiles(hdfs, places))
+        new TableAtSnapshot(snapshot, new MetadataFiles(hdfs, places))
             .newScan()
             .filter(filter)
             // Otherwise Iceberg could skip a needed delete file because of the bounds of its
@@ -162,7 +162,8 @@ final class FilePlanner {
    * Checks that a file may be read. Adds its normalized path to {@code paths} and its length to
    * {@code lengths}.
    */
-  private void note(ContentFile<?> file, Map<String, String> paths, Map<String, Long> lengths) {
+  private void checkAndRecordFile(
+      ContentFile<?> file, Map<String, String> paths, Map<String, Long> lengths) {
     if (file.keyMetadata() != null) {
       throw IcebergErrors.notSupported(places.table(), "it has files that Iceberg has encrypted");
     }
@@ -183,19 +184,19 @@ final class FilePlanner {
   /**
    * Records that a column is read, and returns the field ids of the column and its nested fields.
    */
-  private FieldId read(NestedField column) {
-    noteLeaves(column);
+  private FieldId recordColumnRead(NestedField column) {
+    recordPrimitiveFields(column);
     return IcebergTypes.id(column, mapping);
   }
 
-  private void noteLeaves(NestedField field) {
+  private void recordPrimitiveFields(NestedField field) {
     if (field.type().isPrimitiveType()) {
-      leaves.put(field.fieldId(), field);
+      primitiveFields.put(field.fieldId(), field);
       if (field.initialDefault() != null) {
         defaults.put(field.fieldId(), IcebergTypes.literal(field.type(), field.initialDefault()));
       }
     }
-    IcebergTypes.parts(field).forEach(this::noteLeaves);
+    IcebergTypes.parts(field).forEach(this::recordPrimitiveFields);
   }
 
   /**
@@ -207,7 +208,7 @@ final class FilePlanner {
     Map<Integer, Literal> constants = new HashMap<>(defaults);
     List<PartitionField> fields = task.spec().fields();
     for (int i = 0; i < fields.size(); i++) {
-      NestedField source = leaves.get(fields.get(i).sourceId());
+      NestedField source = primitiveFields.get(fields.get(i).sourceId());
       if (source != null && fields.get(i).transform().isIdentity()) {
         Object value = task.file().partition().get(i, Object.class);
         constants.put(source.fieldId(), IcebergTypes.literal(source.type(), value));
@@ -216,10 +217,14 @@ final class FilePlanner {
     return constants;
   }
 
-  private Delete delete(DeleteFile delete, FileReference file) {
+  private Delete toDelete(DeleteFile delete, FileReference file) {
     if (delete.content() == FileContent.EQUALITY_DELETES) {
       List<DeleteKey> keys =
-          delete.equalityFieldIds().stream().distinct().sorted().map(this::key).toList();
+          delete.equalityFieldIds().stream()
+              .distinct()
+              .sorted()
+              .map(this::equalityDeleteKey)
+              .toList();
       if (keys.isEmpty()) {
         throw IcebergErrors.notSupported(places.table(), "it has equality deletes without columns");
       }
@@ -235,7 +240,7 @@ final class FilePlanner {
    * Returns the key column of an equality delete for a field id. A dropped column is looked up in
    * the newest schema that contains it.
    */
-  private DeleteKey key(int id) {
+  private DeleteKey equalityDeleteKey(int id) {
     NestedField field = snapshot.schema().asStruct().field(id);
     List<Schema> schemas = snapshot.metadata().schemas();
     for (int i = schemas.size() - 1; field == null && i >= 0; i--) {
@@ -253,7 +258,7 @@ final class FilePlanner {
               + field.type().typeId()
               + ". Compact the table");
     }
-    return new DeleteKey(read(field), type);
+    return new DeleteKey(recordColumnRead(field), type);
   }
 
   /**
@@ -262,11 +267,11 @@ final class FilePlanner {
    * itself, so after a rename a condition could apply to the wrong column.
    */
   @SuppressWarnings("serial") // never serialized
-  private static final class ChosenState extends BaseTable {
+  private static final class TableAtSnapshot extends BaseTable {
     private final IcebergSnapshot state;
     private final Map<Integer, PartitionSpec> specs = new HashMap<>();
 
-    ChosenState(IcebergSnapshot state, FileIO files) {
+    TableAtSnapshot(IcebergSnapshot state, FileIO files) {
       super(
           new StaticTableOperations(state.metadata(), files),
           state.source().places().table().toString(),

@@ -93,15 +93,15 @@ public final class IcebergConversion {
    */
   public static void requireConvertible(TableSnapshot table) {
     if (table.isIceberg()) {
-      throw notConvertible(table.name(), "it is an Iceberg table already");
+      throw notConvertibleError(table.name(), "it is an Iceberg table already");
     }
     if (table.transactions() != Transactions.NONE) {
-      throw notConvertible(table.name(), "it is transactional");
+      throw notConvertibleError(table.name(), "it is transactional");
     }
     requireFormat(table, table.storage());
     for (Column column : table.allColumns()) {
       if (containsType(column.type(), TypeKind.CHAR)) {
-        throw notConvertible(
+        throw notConvertibleError(
             table.name(), "Iceberg would treat the padding of " + column.name() + " as data");
       }
     }
@@ -109,12 +109,12 @@ public final class IcebergConversion {
 
   private static void requireFormat(TableSnapshot table, StorageFormat format) {
     if (!FORMATS.contains(format.kind())) {
-      throw notConvertible(table.name(), "not all of it is stored as ORC, Parquet or Avro");
+      throw notConvertibleError(table.name(), "not all of it is stored as ORC, Parquet or Avro");
     }
     for (Column column : table.columns()) {
       if (format.kind() != StorageFormat.Kind.ORC
           && containsType(column.type(), TypeKind.TIMESTAMPLOCALTZ)) {
-        throw notConvertible(table.name(), "Iceberg stores " + column.name() + " differently");
+        throw notConvertibleError(table.name(), "Iceberg stores " + column.name() + " differently");
       }
     }
   }
@@ -156,7 +156,7 @@ public final class IcebergConversion {
       }
     }
     if (files.stream().map(ContentFile::location).distinct().count() < files.size()) {
-      throw notConvertible(name, "two of its partitions have the same files");
+      throw notConvertibleError(name, "two of its partitions have the same files");
     }
     MetastoreOperations operations =
         new MetastoreOperations(
@@ -221,7 +221,7 @@ public final class IcebergConversion {
     caller.cancellation().check();
     String path = catalog.normalize(file.path());
     if (!path.startsWith(metadata.location() + "/")) {
-      throw notConvertible(
+      throw notConvertibleError(
           name, "partition " + partition.name() + " is outside of the table's location");
     }
     HdfsAccess hdfs = catalog.tables().hdfs().as(caller.hdfsUser());
@@ -252,7 +252,7 @@ public final class IcebergConversion {
   private void requireAllColumns(TableSnapshot table, FileSchema file) {
     for (Column column : table.columns()) {
       if (file.fields().stream().noneMatch(field -> field.name().equalsIgnoreCase(column.name()))) {
-        throw notConvertible(name, "an Avro file lacks the column " + column.name());
+        throw notConvertibleError(name, "an Avro file lacks the column " + column.name());
       }
     }
   }
@@ -262,7 +262,7 @@ public final class IcebergConversion {
     try {
       return NameMappingParser.toJson(ImportedNames.mapping(stored, schemas));
     } catch (IllegalArgumentException e) {
-      throw notConvertible(name, String.valueOf(e.getMessage()));
+      throw notConvertibleError(name, String.valueOf(e.getMessage()));
     }
   }
 
@@ -308,7 +308,7 @@ public final class IcebergConversion {
     }
   }
 
-  private static NyalaException notConvertible(TableName table, String reason) {
+  private static NyalaException notConvertibleError(TableName table, String reason) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "Table "

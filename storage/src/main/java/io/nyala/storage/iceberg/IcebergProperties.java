@@ -119,18 +119,18 @@ public final class IcebergProperties {
         (name, value) -> {
           List<String> permitted = PERMITTED_VALUES.get(name);
           if (permitted != null && !permitted.contains(value.toLowerCase(Locale.ROOT))) {
-            throw invalidValue(table, name, value, "one of " + String.join(", ", permitted));
+            throw invalidValueError(table, name, value, "one of " + String.join(", ", permitted));
           }
           // Iceberg parses the "-age-ms" properties as long and the other numeric properties as
           // int.
           String number = name.endsWith("-age-ms") ? "[0-9]{1,18}" : "[0-9]{1,9}";
           if (NUMERIC_PREFIXES.stream().anyMatch(name::startsWith) && !value.matches(number)) {
-            throw invalidValue(table, name, value, "a whole number");
+            throw invalidValueError(table, name, value, "a whole number");
           }
         });
   }
 
-  private static NyalaException invalidValue(
+  private static NyalaException invalidValueError(
       TableName table, String name, String value, String expected) {
     return new NyalaException(
         ErrorCode.SEMANTIC_ERROR,

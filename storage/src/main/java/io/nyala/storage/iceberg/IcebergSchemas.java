@@ -112,15 +112,15 @@ final class IcebergSchemas {
       case TIMESTAMP -> {
         TimestampValue time = (TimestampValue) value;
         if (time.nanos() % 1_000 != 0) {
-          throw unsupportedValue("timestamps with more than six digits after the point");
+          throw unsupportedValueError("timestamps with more than six digits after the point");
         }
         yield Long.valueOf(time.seconds() * 1_000_000 + time.nanos() / 1_000);
       }
-      default -> throw unsupportedValue("the type " + type);
+      default -> throw unsupportedValueError("the type " + type);
     };
   }
 
-  private static NyalaException unsupportedValue(String what) {
+  private static NyalaException unsupportedValueError(String what) {
     return new NyalaException(
         ErrorCode.NOT_SUPPORTED,
         "This statement does not support " + what + " as partition values of an Iceberg table");

@@ -46,14 +46,14 @@ public final class IcebergSnapshot {
   static IcebergSnapshot of(MetadataKey source, TableMetadata metadata, TableVersion version) {
     TableName table = source.places().table();
     long id;
-    if (version instanceof TableVersion.SnapshotId given) {
-      id = given.id();
+    if (version instanceof TableVersion.SnapshotId requested) {
+      id = requested.id();
     } else if (version instanceof TableVersion.AsOf asOf) {
-      id = currentAt(table, metadata, asOf.time());
+      id = snapshotIdAt(table, metadata, asOf.time());
     } else if (version instanceof TableVersion.Reference named) {
       SnapshotRef reference = metadata.ref(named.name());
       if (reference == null) {
-        throw missing(table, "no branch or tag '" + named.name() + "'");
+        throw missingVersionError(table, "no branch or tag '" + named.name() + "'");
       }
       id = reference.snapshotId();
       if (reference.isBranch()) {
@@ -77,12 +77,12 @@ public final class IcebergSnapshot {
   private static Snapshot snapshot(TableName table, TableMetadata metadata, long id) {
     Snapshot snapshot = metadata.snapshot(id);
     if (snapshot == null) {
-      throw missing(table, "no snapshot " + id);
+      throw missingVersionError(table, "no snapshot " + id);
     }
     return snapshot;
   }
 
-  private static long currentAt(TableName table, TableMetadata metadata, Instant time) {
+  private static long snapshotIdAt(TableName table, TableMetadata metadata, Instant time) {
     HistoryEntry last = null;
     for (HistoryEntry entry : metadata.snapshotLog()) {
       if (!Instant.ofEpochMilli(entry.timestampMillis()).isAfter(time)) {
@@ -90,12 +90,12 @@ public final class IcebergSnapshot {
       }
     }
     if (last == null) {
-      throw missing(table, "no snapshot from " + time + " or earlier");
+      throw missingVersionError(table, "no snapshot from " + time + " or earlier");
     }
     return last.snapshotId();
   }
 
-  private static NyalaException missing(TableName table, String what) {
+  private static NyalaException missingVersionError(TableName table, String what) {
     return new NyalaException(
         ErrorCode.SEMANTIC_ERROR,
         "The Iceberg table "
@@ -129,12 +129,12 @@ public final class IcebergSnapshot {
    */
   public TableStatistics statistics() {
     return new TableStatistics(
-        total(SnapshotSummary.TOTAL_RECORDS_PROP),
-        total(SnapshotSummary.TOTAL_FILE_SIZE_PROP),
+        summaryTotal(SnapshotSummary.TOTAL_RECORDS_PROP),
+        summaryTotal(SnapshotSummary.TOTAL_FILE_SIZE_PROP),
         Map.of());
   }
 
-  private OptionalLong total(String name) {
+  private OptionalLong summaryTotal(String name) {
     if (snapshot == null) {
       return OptionalLong.of(0);
     }

@@ -62,7 +62,7 @@ public final class IcebergTables {
 
   private final HdfsAccess hdfs;
   private final Locations locations;
-  private final List<String> shared;
+  private final List<String> sharedDirectories;
   private final Executor executor;
   private final FileStatuses statuses;
   private final RecentValues<MetadataKey, TableMetadata> metadata =
@@ -79,7 +79,7 @@ public final class IcebergTables {
       HdfsAccess hdfs, Locations locations, StorageConfig config, Executor executor) {
     this.hdfs = hdfs;
     this.locations = locations;
-    this.shared = config.icebergDirectories();
+    this.sharedDirectories = config.icebergDirectories();
     this.executor = executor;
     this.statuses = new FileStatuses(new ParallelCalls(executor, CONCURRENT_CALLS));
   }
@@ -115,12 +115,12 @@ public final class IcebergTables {
           table.name(),
           "it has no parameter " + METADATA_LOCATION + ". Register it with Iceberg's Hive catalog");
     }
-    TablePlaces places = TablePlaces.of(table, shared, locations);
-    MetadataKey key = key(user, places, new Path(places.require(location)));
+    TablePlaces places = TablePlaces.of(table, sharedDirectories, locations);
+    MetadataKey key = checkAccessAndCreateKey(user, places, new Path(places.require(location)));
     try {
       TableMetadata read = metadata.get(key);
       if (read == null) {
-        String text = text(key);
+        String text = readMetadataJson(key);
         read = TableMetadataParser.fromJson(key.path(), text);
         metadata.put(key, read, text.length());
       }
@@ -142,11 +142,11 @@ public final class IcebergTables {
   /**
    * Reads a metadata file as JSON. {@link #MAX_METADATA_BYTES} limits its size after decompression.
    */
-  private String text(MetadataKey key) throws IOException {
-    boolean compressed = Codec.fromFileName(key.path()) == Codec.GZIP;
+  private String readMetadataJson(MetadataKey key) throws IOException {
+    boolean isCompressed = Codec.fromFileName(key.path()) == Codec.GZIP;
     MetadataFiles files = new MetadataFiles(hdfs.as(key.user()), key.places());
     try (InputStream stored = files.newInputFile(key.path()).newStream();
-        InputStream in = compressed ? new GZIPInputStream(stored) : stored) {
+        InputStream in = isCompressed ? new GZIPInputStream(stored) : stored) {
       byte[] bytes = in.readNBytes(MAX_METADATA_BYTES + 1);
       if (bytes.length > MAX_METADATA_BYTES) {
         throw IcebergErrors.notSupported(
@@ -166,7 +166,7 @@ public final class IcebergTables {
     return new MetadataTable(current, name, hdfs.as(current.source().user()));
   }
 
-  private MetadataKey key(String user, TablePlaces places, Path path) {
+  private MetadataKey checkAccessAndCreateKey(String user, TablePlaces places, Path path) {
     HdfsAccess asUser = hdfs.as(user);
     FileStatus status = asUser.statusOrNull(path);
     if (status == null) {
@@ -211,7 +211,7 @@ public final class IcebergTables {
     if (files == null) {
       files = describe(snapshot, scan, tasks(snapshot, filterOf(snapshot, List.of(scan))));
       if (source.user().isEmpty()) {
-        scans.put(key, files, weight(files));
+        scans.put(key, files, cacheWeight(files));
       }
     }
     return files;
@@ -259,7 +259,7 @@ public final class IcebergTables {
     return new FilePlanner.BorrowedThreads(executor);
   }
 
-  private static long weight(List<ScannedFile> files) {
+  private static long cacheWeight(List<ScannedFile> files) {
     // Add a fixed weight for the cache key, whose conditions may contain long lists of values.
     return MAX_CACHED_FILES / 1_000
         + files.stream().mapToLong(file -> 1L + file.rows().deletes().size()).sum();
@@ -274,7 +274,7 @@ public final class IcebergTables {
   }
 
   List<String> sharedDirectories() {
-    return shared;
+    return sharedDirectories;
   }
 
   /**

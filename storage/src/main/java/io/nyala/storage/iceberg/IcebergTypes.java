@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates Iceberg's types and values into those of SQL. */
 public final class IcebergTypes {
-  private static final long MICROS = 1_000_000L;
-  private static final long NANOS = 1_000_000_000L;
+  private static final long MICROS_PER_SECOND = 1_000_000L;
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private IcebergTypes() {}
 
@@ -83,19 +83,19 @@ public final class IcebergTypes {
                 type.asStructType().fields().stream()
                     .map(field -> new StructType.Field(name(field), of(field.type())))
                     .toList());
-        default -> new UnsupportedType(text(type));
+        default -> new UnsupportedType(unsupportedTypeName(type));
       };
     } catch (IllegalArgumentException e) {
-      return new UnsupportedType(text(type));
+      return new UnsupportedType(unsupportedTypeName(type));
     }
   }
 
-  private static DataType timestamp(boolean instant) {
-    return instant ? DataType.TIMESTAMPLOCALTZ : DataType.TIMESTAMP;
+  private static DataType timestamp(boolean hasTimeZone) {
+    return hasTimeZone ? DataType.TIMESTAMPLOCALTZ : DataType.TIMESTAMP;
   }
 
   /** Returns the display name of a type that has no SQL equivalent. */
-  private static String text(Type type) {
+  private static String unsupportedTypeName(Type type) {
     return switch (type.typeId()) {
       case LIST -> "array<" + of(type.asListType().elementType()).hiveName() + ">";
       case MAP ->
@@ -144,8 +144,8 @@ public final class IcebergTypes {
           case BOOLEAN -> (Boolean) value;
           case INTEGER, LONG, DATE -> Long.valueOf(((Number) value).longValue());
           case FLOAT, DOUBLE -> Double.valueOf(((Number) value).doubleValue());
-          case TIMESTAMP -> time((Long) value, MICROS);
-          case TIMESTAMP_NANO -> time((Long) value, NANOS);
+          case TIMESTAMP -> toTimestamp((Long) value, MICROS_PER_SECOND);
+          case TIMESTAMP_NANO -> toTimestamp((Long) value, NANOS_PER_SECOND);
           case STRING -> value.toString();
           case DECIMAL -> (BigDecimal) value;
           default ->
@@ -157,9 +157,9 @@ public final class IcebergTypes {
     return new Literal(of(type), converted);
   }
 
-  private static TimestampValue time(long units, long perSecond) {
+  private static TimestampValue toTimestamp(long units, long perSecond) {
     return new TimestampValue(
         Math.floorDiv(units, perSecond),
-        (int) (Math.floorMod(units, perSecond) * (NANOS / perSecond)));
+        (int) (Math.floorMod(units, perSecond) * (NANOS_PER_SECOND / perSecond)));
   }
 }

@@ -6,39 +6,39 @@ import org.jspecify.annotations.Nullable;
 
 /** A least-recently-used cache that is limited by the total weight of its values. Thread-safe. */
 final class RecentValues<K, V> {
-  private record Weighed<V>(V value, long weight) {}
+  private record WeightedValue<V>(V value, long weight) {}
 
-  private final long limit;
+  private final long maxWeight;
 
   // guarded by this; ordered from the least to the most recently used
-  private final Map<K, Weighed<V>> values = new LinkedHashMap<>(16, 0.75f, true);
-  private long total;
+  private final Map<K, WeightedValue<V>> values = new LinkedHashMap<>(16, 0.75f, true);
+  private long totalWeight;
 
-  RecentValues(long limit) {
-    this.limit = limit;
+  RecentValues(long maxWeight) {
+    this.maxWeight = maxWeight;
   }
 
   synchronized @Nullable V get(K key) {
-    Weighed<V> entry = values.get(key);
+    WeightedValue<V> entry = values.get(key);
     return entry == null ? null : entry.value();
   }
 
   /** Adds a value, unless it alone is heavier than the limit. */
   synchronized void put(K key, V value, long weight) {
-    if (weight > limit) {
+    if (weight > maxWeight) {
       return;
     }
-    Weighed<V> before = values.put(key, new Weighed<>(value, weight));
-    total += weight - (before == null ? 0 : before.weight());
+    WeightedValue<V> before = values.put(key, new WeightedValue<>(value, weight));
+    totalWeight += weight - (before == null ? 0 : before.weight());
     var eldest = values.values().iterator();
-    while (total > limit) {
-      total -= eldest.next().weight();
+    while (totalWeight > maxWeight) {
+      totalWeight -= eldest.next().weight();
       eldest.remove();
     }
   }
 
   synchronized void clear() {
     values.clear();
-    total = 0;
+    totalWeight = 0;
   }
 }

@@ -33,13 +33,13 @@ final class WriteRules {
   static List<PartitionTransform> partitioning(PartitionSpec spec, Schema schema) {
     List<PartitionTransform> transforms = new ArrayList<>();
     for (PartitionField field : spec.fields()) {
-      Matcher known = TRANSFORM.matcher(field.transform().toString());
-      if (known.matches()) {
+      Matcher matcher = TRANSFORM.matcher(field.transform().toString());
+      if (matcher.matches()) {
         transforms.add(
             new PartitionTransform(
-                PartitionTransform.Kind.valueOf(known.group(1).toUpperCase(Locale.ROOT)),
+                PartitionTransform.Kind.valueOf(matcher.group(1).toUpperCase(Locale.ROOT)),
                 schema.findColumnName(field.sourceId()).toLowerCase(Locale.ROOT),
-                known.group(2) == null ? 0 : Integer.parseInt(known.group(2))));
+                matcher.group(2) == null ? 0 : Integer.parseInt(matcher.group(2))));
       }
     }
     return transforms;

@@ -40,7 +40,7 @@ public final class FileListings {
    * revalidated later. A directory that has just changed may change again within the same
    * millisecond, and its modification time would not show the second change.
    */
-  private static final long SETTLE_MILLIS = 2_000;
+  private static final long MIN_DIRECTORY_AGE_MILLIS = 2_000;
 
   /**
    * Key of a listing.
@@ -187,7 +187,7 @@ public final class FileListings {
     files.sort(Comparator.comparing(DataFile::path));
     boolean verifiableByTime =
         flat
-            && status.getModificationTime() + SETTLE_MILLIS < requestMillis
+            && status.getModificationTime() + MIN_DIRECTORY_AGE_MILLIS < requestMillis
             && files.stream().noneMatch(file -> file.length() == 0);
     return new Listing(
         List.copyOf(files),

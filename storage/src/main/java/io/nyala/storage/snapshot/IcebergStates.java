@@ -22,20 +22,20 @@ import java.util.Optional;
  * table. Used by one thread at a time.
  */
 final class IcebergStates {
-  private record Asked(TableName table, TableVersion version) {}
+  private record VersionRequest(TableName table, TableVersion version) {}
 
   /**
    * Identifies one state of a table.
    *
    * @param id the state's {@link TableSnapshot#snapshotId}
    */
-  private record State(TableName table, long id) {}
+  private record StateKey(TableName table, long id) {}
 
   private final Catalog catalog;
   private final String hdfsUser;
-  private final Map<Asked, VersionedTable> versions = new HashMap<>();
-  private final Map<Asked, NyalaException> failures = new HashMap<>();
-  private final Map<State, IcebergSnapshot> states = new HashMap<>();
+  private final Map<VersionRequest, VersionedTable> versions = new HashMap<>();
+  private final Map<VersionRequest, NyalaException> failures = new HashMap<>();
+  private final Map<StateKey, IcebergSnapshot> states = new HashMap<>();
   private final Map<Long, MetadataTable> metadataTables = new HashMap<>();
   private long lastId;
 
@@ -51,17 +51,19 @@ final class IcebergStates {
    */
   VersionedTable version(TableSnapshot pinned, TableVersion version) {
     return versions.computeIfAbsent(
-        new Asked(pinned.name(), version),
-        asked -> {
-          if (version instanceof TableVersion.Metadata wanted) {
+        new VersionRequest(pinned.name(), version),
+        request -> {
+          if (version instanceof TableVersion.Metadata metadataVersion) {
             MetadataTable table =
-                catalog.iceberg().metadataTable(open(pinned, TableVersion.CURRENT), wanted.name());
+                catalog
+                    .iceberg()
+                    .metadataTable(open(pinned, TableVersion.CURRENT), metadataVersion.name());
             metadataTables.put(--lastId, table);
             return new VersionedTable(pinned.withSchema(table.columns(), lastId), false);
           }
           IcebergSnapshot state = open(pinned, version);
           long id = version.equals(TableVersion.CURRENT) ? pinned.snapshotId() : --lastId;
-          states.put(new State(pinned.name(), id), state);
+          states.put(new StateKey(pinned.name(), id), state);
           return new VersionedTable(
               pinned.withSchema(state.columns(), id), state.hasCurrentNames());
         });
@@ -84,16 +86,16 @@ final class IcebergStates {
   }
 
   private IcebergSnapshot open(TableSnapshot pinned, TableVersion version) {
-    NyalaException before = failures.get(new Asked(pinned.name(), version));
-    if (before != null) {
+    NyalaException earlierFailure = failures.get(new VersionRequest(pinned.name(), version));
+    if (earlierFailure != null) {
       // Repeat the first failure. If a retry succeeded, one query could see two different column
       // lists for the table.
-      throw before;
+      throw earlierFailure;
     }
     try {
       return catalog.iceberg().open(hdfsUser, pinned, version);
     } catch (NyalaException e) {
-      failures.put(new Asked(pinned.name(), version), e);
+      failures.put(new VersionRequest(pinned.name(), version), e);
       if (e.code() == ErrorCode.STALE_SNAPSHOT) {
         // Drop the cached entry, so that the next attempt reloads it from the metastore.
         catalog.invalidate(pinned);
@@ -109,7 +111,7 @@ final class IcebergStates {
    */
   List<ScannedFile> files(TableSnapshot pinned, TableSnapshot scanned, ScanSpec scan) {
     VersionedTable unused = version(pinned, TableVersion.CURRENT);
-    IcebergSnapshot state = states.get(new State(scanned.name(), scanned.snapshotId()));
+    IcebergSnapshot state = states.get(new StateKey(scanned.name(), scanned.snapshotId()));
     if (state == null || !state.columns().equals(scan.fileColumns())) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
@@ -129,11 +131,11 @@ final class IcebergStates {
   /** Returns the current state of a table. Throws if its metadata cannot be read. */
   IcebergSnapshot current(TableSnapshot pinned) {
     VersionedTable unused = version(pinned, TableVersion.CURRENT);
-    return states.get(new State(pinned.name(), pinned.snapshotId()));
+    return states.get(new StateKey(pinned.name(), pinned.snapshotId()));
   }
 
   TableStatistics statistics(TableSnapshot table) {
-    IcebergSnapshot state = states.get(new State(table.name(), table.snapshotId()));
+    IcebergSnapshot state = states.get(new StateKey(table.name(), table.snapshotId()));
     return state == null ? TableStatistics.UNKNOWN : state.statistics();
   }
 }

@@ -49,27 +49,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuerySnapshot implements CatalogSnapshot {
   private static final int MAX_LISTING_ATTEMPTS = 10;
-  private static final int SEQUENTIAL_LISTINGS = 4;
-  private static final int MAX_SIZED_PARTITIONS = 200;
+  private static final int MAX_SEQUENTIAL_LISTINGS = 4;
+  private static final int MAX_PARTITIONS_TO_LIST_FOR_SIZE = 200;
 
   /**
    * Largest number of partitions per table for the check that a materialized view is up to date.
    * The check needs one NameNode call per partition.
    */
-  private static final int MAX_PROVED_PARTITIONS = 1_000;
+  private static final int MAX_PARTITIONS_FOR_VIEW_CHECK = 1_000;
 
   /**
    * Cache key for the files of one partition of a transactional table. {@code rowIds} is true if
    * the query reads ROW__ID.
    */
-  private record VersionedPlace(TableName table, String location, boolean rowIds) {}
+  private record VersionedFilesKey(TableName table, String location, boolean rowIds) {}
 
   private final Catalog catalog;
   private final TemporaryNames temporary;
   private final String hdfsUser;
   private final Map<TableName, Optional<CachedTable>> tables = new HashMap<>();
   private final Map<String, List<DataFile>> files = new HashMap<>();
-  private final Map<VersionedPlace, List<VersionedFile>> versionedFiles = new HashMap<>();
+  private final Map<VersionedFilesKey, List<VersionedFile>> versionedFiles = new HashMap<>();
   private final Map<TableName, VisibleWrites> visibleWrites = new HashMap<>();
   private final IcebergStates iceberg;
   private ReaderTransactions.@Nullable Reader reader;
@@ -265,14 +265,14 @@ public final class QuerySnapshot implements CatalogSnapshot {
       return false;
     }
     String proof = built.get().builtFrom();
-    String own = digest(List.of(view.name()), MAX_PROVED_PARTITIONS).orElse("unknown");
+    String own = digest(List.of(view.name()), MAX_PARTITIONS_FOR_VIEW_CHECK).orElse("unknown");
     if (!proof.endsWith("/" + own)) {
       return false;
     }
-    boolean young =
+    boolean isWithinTolerance =
         tolerance.isNegative() || built.get().builtAt().plus(tolerance).isAfter(Instant.now());
-    return young
-        || digest(built.get().sources(), MAX_PROVED_PARTITIONS)
+    return isWithinTolerance
+        || digest(built.get().sources(), MAX_PARTITIONS_FOR_VIEW_CHECK)
             .filter(sources -> proof.equals(sources + "/" + own))
             .isPresent();
   }
@@ -305,7 +305,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
     TableStatistics known = pinned(table).statistics(catalog.statistics(), partitions, columns);
     if (known.bytes().isPresent()
         || table.isView()
-        || partitions.size() > MAX_SIZED_PARTITIONS
+        || partitions.size() > MAX_PARTITIONS_TO_LIST_FOR_SIZE
         || table.location().isEmpty()) {
       return known;
     }
@@ -445,21 +445,21 @@ public final class QuerySnapshot implements CatalogSnapshot {
             .filter(
                 partition ->
                     !versionedFiles.containsKey(
-                        new VersionedPlace(table.name(), partition.location(), rowIds)))
+                        new VersionedFilesKey(table.name(), partition.location(), rowIds)))
             .toList();
     List<CompletableFuture<List<VersionedFile>>> listings = new ArrayList<>();
     for (PartitionSnapshot partition : missing) {
       Supplier<List<VersionedFile>> listing =
           () -> versionedFiles(table, partition, visible, transaction, rowIds);
       listings.add(
-          missing.size() > SEQUENTIAL_LISTINGS
+          missing.size() > MAX_SEQUENTIAL_LISTINGS
               ? CompletableFuture.supplyAsync(listing, catalog.executor())
               : CompletableFuture.completedFuture(listing.get()));
     }
     List<List<VersionedFile>> found = join(listings);
     for (int i = 0; i < found.size(); i++) {
       versionedFiles.put(
-          new VersionedPlace(table.name(), missing.get(i).location(), rowIds), found.get(i));
+          new VersionedFilesKey(table.name(), missing.get(i).location(), rowIds), found.get(i));
     }
     if (reader != null) {
       reader.requireOpen();
@@ -467,7 +467,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
     return partitions.stream()
         .map(
             partition ->
-                versionedFiles.get(new VersionedPlace(table.name(), partition.location(), rowIds)))
+                versionedFiles.get(
+                    new VersionedFilesKey(table.name(), partition.location(), rowIds)))
         .toList();
   }
 
@@ -533,7 +534,7 @@ public final class QuerySnapshot implements CatalogSnapshot {
         return;
       }
       List<CompletableFuture<List<DataFile>>> listings = new ArrayList<>();
-      boolean parallel = partitions.size() > SEQUENTIAL_LISTINGS;
+      boolean parallel = partitions.size() > MAX_SEQUENTIAL_LISTINGS;
       for (PartitionSnapshot partition : partitions) {
         listings.add(
             parallel

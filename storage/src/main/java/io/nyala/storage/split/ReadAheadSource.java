@@ -61,7 +61,7 @@ final class ReadAheadSource implements BatchSource {
   private long readNanos;
 
   // guarded by lock
-  private @Nullable VectorBatch ready;
+  private @Nullable VectorBatch readyBatch;
   private @Nullable BatchFilter filter;
   private @Nullable NyalaException failure;
   private CompletableFuture<Void> blocked = new CompletableFuture<>();
@@ -163,7 +163,7 @@ final class ReadAheadSource implements BatchSource {
     boolean closeNow;
     synchronized (lock) {
       running = false;
-      ready = closed ? null : batch;
+      readyBatch = closed ? null : batch;
       filter = reader == null ? filter : reader.filter();
       failure = problem;
       ended = batch == null;
@@ -238,11 +238,11 @@ final class ReadAheadSource implements BatchSource {
       if (failure != null) {
         throw new NyalaException(failure.code(), String.valueOf(failure.getMessage()), failure);
       }
-      batch = ready;
+      batch = readyBatch;
       if (batch == null || closed) {
         return null;
       }
-      ready = null;
+      readyBatch = null;
       blocked = new CompletableFuture<>();
       running = true;
       rows = filter;
@@ -260,14 +260,14 @@ final class ReadAheadSource implements BatchSource {
   @Override
   public CompletableFuture<Void> blocked() {
     synchronized (lock) {
-      return ready != null || ended || closed ? READY : blocked;
+      return readyBatch != null || ended || closed ? READY : blocked;
     }
   }
 
   @Override
   public boolean isFinished() {
     synchronized (lock) {
-      return closed || (ended && failure == null && ready == null);
+      return closed || (ended && failure == null && readyBatch == null);
     }
   }
 
@@ -287,7 +287,7 @@ final class ReadAheadSource implements BatchSource {
         return;
       }
       closed = true;
-      ready = null;
+      readyBatch = null;
       closeNow = !running;
       toComplete = blocked;
     }

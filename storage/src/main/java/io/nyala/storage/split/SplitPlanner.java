@@ -90,7 +90,7 @@ public final class SplitPlanner {
     boolean trusted = BucketFileNames.trusts(table);
     List<Split> splits = new ArrayList<>();
     int fileCount = 0;
-    int pruned = 0;
+    int prunedFileCount = 0;
     long bytes = 0;
     for (int i = 0; i < partitions.size(); i++) {
       PartitionSnapshot partition = withAvroSchema(table, partitions.get(i));
@@ -98,11 +98,13 @@ public final class SplitPlanner {
       if (!ofPartition.isEmpty()) {
         requireReadable(table, partition.storage());
       }
-      boolean proved = trusted && BucketFileNames.provedBy(table, partition, ofPartition);
+      boolean hasReliableBuckets =
+          trusted && BucketFileNames.provedBy(table, partition, ofPartition);
       for (DataFile file : ofPartition) {
-        OptionalInt bucket = proved ? BucketFileNames.bucketOf(file.name()) : OptionalInt.empty();
+        OptionalInt bucket =
+            hasReliableBuckets ? BucketFileNames.bucketOf(file.name()) : OptionalInt.empty();
         if (bucket.isPresent() && buckets.isPresent() && !buckets.get().get(bucket.getAsInt())) {
-          pruned++;
+          prunedFileCount++;
         } else if (file.length() > 0) {
           fileCount++;
           bytes += file.length();
@@ -110,7 +112,7 @@ public final class SplitPlanner {
         }
       }
     }
-    return new Plan(splits, partitions.size(), fileCount, pruned, bytes);
+    return new Plan(splits, partitions.size(), fileCount, prunedFileCount, bytes);
   }
 
   /**

@@ -32,7 +32,7 @@ public final class ChangedPositions {
   private static final long POSITIONS_PER_RECORD = 1 << 22;
 
   /** Heap bytes of the map entry for one data file, excluding its path and bitmaps. */
-  private static final int FILE_BYTES = 256;
+  private static final int FILE_ENTRY_OVERHEAD_BYTES = 256;
 
   /**
    * The positions in one data file.
@@ -147,7 +147,7 @@ public final class ChangedPositions {
     long bytes = 0;
     for (Map.Entry<ByteBuffer, Positions> file : files.entrySet()) {
       bytes +=
-          FILE_BYTES
+          FILE_ENTRY_OVERHEAD_BYTES
               + file.getKey().capacity()
               + file.getValue().matched().getLongSizeInBytes()
               + file.getValue().removed().getLongSizeInBytes();

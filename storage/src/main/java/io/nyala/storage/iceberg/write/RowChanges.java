@@ -48,12 +48,12 @@ public final class RowChanges {
    * A filter that matches every row that the statement may have read. A concurrent commit conflicts
    * only if it affects such rows.
    */
-  private final Expression readRows;
+  private final Expression readRowsFilter;
 
   private final List<FileScanTask> emptiedFiles = new ArrayList<>();
   private final List<ChangedFile> partlyChangedFiles = new ArrayList<>();
   private final long changedRowCount;
-  private @Nullable String temporaryVectors;
+  private @Nullable String temporaryVectorFile;
 
   RowChanges(
       IcebergTableWrite write,
@@ -63,7 +63,7 @@ public final class RowChanges {
     Map<String, RoaringBitmap> removedRows = positions.removedRows();
     this.write = write;
     this.kind = kind;
-    this.readRows = IcebergTables.filterOf(write.state(), scans);
+    this.readRowsFilter = IcebergTables.filterOf(write.state(), scans);
     this.changedRowCount =
         positions.insertedRowCount()
             + removedRows.values().stream().mapToLong(RoaringBitmap::getLongCardinality).sum();
@@ -73,7 +73,7 @@ public final class RowChanges {
   }
 
   private void findChangedFiles(Map<String, RoaringBitmap> removedRows) {
-    for (FileScanTask task : write.services().tables().tasks(write.state(), readRows)) {
+    for (FileScanTask task : write.services().tables().tasks(write.state(), readRowsFilter)) {
       RoaringBitmap rows = removedRows.get(task.file().location());
       if (rows != null && rows.getLongCardinality() == task.file().recordCount()) {
         emptiedFiles.add(task);
@@ -107,7 +107,7 @@ public final class RowChanges {
    */
   public List<ScannedFile> filesToCopy(ScanSpec scan) {
     String path = write.newFilePath("", "-temporary.puffin");
-    temporaryVectors = path;
+    temporaryVectorFile = path;
     Map<String, DeleteFile> vectors = new HashMap<>();
     new DeletionVectorFile(write)
         .write(path, partlyChangedFiles, file -> List.of())
@@ -145,8 +145,8 @@ public final class RowChanges {
    * @param beforeCommit runs when all files are written
    */
   public void commit(MemoryContext memory, Runnable beforeCommit) {
-    if (temporaryVectors != null) {
-      write.deleteUnusedFile(temporaryVectors);
+    if (temporaryVectorFile != null) {
+      write.deleteUnusedFile(temporaryVectorFile);
     }
     if (changedRowCount == 0) {
       return;
@@ -184,7 +184,7 @@ public final class RowChanges {
             .deleteFiles(
                 DataFileSet.of(replaced.stream().map(FileScanTask::file).toList()),
                 fileScopedDeletes(replaced))
-            .conflictDetectionFilter(readRows)
+            .conflictDetectionFilter(readRowsFilter)
             .validateNoConflictingDeletes();
     write.newDataFiles().forEach(overwrite::addFile);
     write.readSnapshotId().ifPresent(overwrite::validateFromSnapshot);
@@ -196,7 +196,7 @@ public final class RowChanges {
         write
             .table()
             .newRowDelta()
-            .conflictDetectionFilter(readRows)
+            .conflictDetectionFilter(readRowsFilter)
             .validateDataFilesExist(
                 partlyChangedFiles.stream().map(file -> file.task().file().location()).toList())
             .validateDeletedFiles()

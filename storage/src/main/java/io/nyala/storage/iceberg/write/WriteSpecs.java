@@ -176,14 +176,14 @@ final class WriteSpecs {
     if (field.transform().isIdentity()) {
       return new IcebergWrite.PartitionFunction(column, "", 0);
     }
-    Matcher known = TRANSFORM.matcher(transform);
-    if (!known.matches()) {
+    Matcher matcher = TRANSFORM.matcher(transform);
+    if (!matcher.matches()) {
       throw notWritableError("its partition transform " + transform + " is unknown");
     }
-    return known.group(1) == null
+    return matcher.group(1) == null
         ? new IcebergWrite.PartitionFunction(column, "iceberg_" + transform, 0)
         : new IcebergWrite.PartitionFunction(
-            column, "iceberg_" + known.group(1), Integer.parseInt(known.group(2)));
+            column, "iceberg_" + matcher.group(1), Integer.parseInt(matcher.group(2)));
   }
 
   private StorageFormat.Kind format(String property) {
