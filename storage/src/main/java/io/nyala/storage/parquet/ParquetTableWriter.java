@@ -7,11 +7,9 @@ import io.nyala.spi.source.WriteSpec;
 import io.nyala.spi.vector.BytesVector;
 import io.nyala.storage.config.StorageConfig;
 import io.nyala.storage.format.FileWriter;
-import io.nyala.storage.format.IcebergField;
 import io.nyala.storage.format.RowColumn;
 import java.io.IOException;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
@@ -111,21 +109,12 @@ public final class ParquetTableWriter implements FileWriter {
   /**
    * Creates a file of an Iceberg table.
    *
-   * @param fields the Iceberg field for each column of {@code write}, in the same order
+   * @param schema has a field for each column of {@code write}, in the same order
    */
   public static ParquetTableWriter createForIceberg(
-      FileSystem fileSystem,
-      StorageConfig config,
-      WriteSpec write,
-      Path path,
-      List<IcebergField> fields)
+      FileSystem fileSystem, StorageConfig config, WriteSpec write, Path path, MessageType schema)
       throws IOException {
-    return create(
-        fileSystem,
-        ParquetSettings.of(config, write),
-        write,
-        path,
-        IcebergParquetSchemas.table(fields));
+    return create(fileSystem, ParquetSettings.of(config, write), write, path, schema);
   }
 
   private static ParquetTableWriter create(

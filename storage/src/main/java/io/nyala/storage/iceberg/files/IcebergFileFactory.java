@@ -149,7 +149,9 @@ public final class IcebergFileFactory {
           case AVRO ->
               AvroFileWriter.createForIceberg(
                   fileSystem, write, path, AvroSchemaUtil.convert(schema, "table"));
-          default -> ParquetTableWriter.createForIceberg(fileSystem, config, write, path, fields);
+          default ->
+              ParquetTableWriter.createForIceberg(
+                  fileSystem, config, write, path, IcebergParquetSchemas.table(fields));
         };
     return new IcebergFileWriter(
         writer, new ValueChecks(write.table(), fields), columns, description);

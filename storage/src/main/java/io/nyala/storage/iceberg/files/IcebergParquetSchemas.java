@@ -1,9 +1,10 @@
-package io.nyala.storage.parquet;
+package io.nyala.storage.iceberg.files;
 
 import io.nyala.spi.type.DataType.DecimalType;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.format.IcebergField;
 import java.util.List;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.parquet.schema.ColumnOrder;
 import org.apache.parquet.schema.GroupType;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
@@ -72,7 +73,7 @@ final class IcebergParquetSchemas {
         DecimalType decimal = (DecimalType) field.type();
         column.as(LogicalTypeAnnotation.decimalType(decimal.scale(), decimal.precision()));
         if (decimal.precision() > MAX_INT64_DIGITS) {
-          column.length(ParquetSchemas.decimalBytes(decimal.precision()));
+          column.length(TypeUtil.decimalRequiredBytes(decimal.precision()));
         }
       }
       default -> {
