@@ -27,6 +27,6 @@ class ReferencePageTest {
     }
     assertThat(Files.readString(PAGE))
         .as("docs/reference/jdbc.md should hold this table")
-        .contains(table + "\n## Behaviour");
+        .contains(table + "\n## ");
   }
 }

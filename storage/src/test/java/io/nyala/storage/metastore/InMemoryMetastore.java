@@ -457,7 +457,10 @@ public final class InMemoryMetastore implements AutoCloseable {
         String database, String name, Table table, EnvironmentContext environment)
         throws MetaException {
       String before = database + "." + name;
-      lastAlterOptions = Map.copyOf(environment.getProperties());
+      lastAlterOptions =
+          environment == null || !environment.isSetProperties()
+              ? Map.of()
+              : Map.copyOf(environment.getProperties());
       String after = table.getDbName() + "." + table.getTableName();
       tables.remove(before);
       tables.put(after, table);

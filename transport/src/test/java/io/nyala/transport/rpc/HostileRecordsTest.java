@@ -181,10 +181,14 @@ final class HostileRecordsTest {
 
   /** Of any kind, also kinds that only servers send, with a name and a payload of any bytes. */
   private byte[] record() {
-    byte[] record = new byte[10 + 1 + random.nextInt(60)];
+    byte[] record = new byte[14 + 1 + random.nextInt(60)];
     random.nextBytes(record);
     record[0] = (byte) (1 + random.nextInt(5));
-    record[9] = (byte) (1 + random.nextInt(record.length - 10)); // the length of the name
+    record[9] = (byte) (1 + random.nextInt(record.length - 14)); // the length of the name
+    if (record[0] == 3) { // in a failure, the length of the origin follows the name
+      int origin = 10 + record[9];
+      ByteBuffer.wrap(record).putInt(origin, random.nextInt(record.length - origin - 3));
+    }
     return record;
   }
 
