@@ -50,6 +50,18 @@ public final class ConstraintStatements {
 
   public void store(TableName table, Constraint constraint) {
     try {
+      // The metastore reports a duplicate name as an internal error, because its Thrift interface
+      // does not declare the exception.
+      if (!constraint.name().isEmpty()
+          && store.of(table).stream()
+              .anyMatch(known -> known.name().equalsIgnoreCase(constraint.name()))) {
+        throw DdlErrors.failed(
+            "Constraint name already exists: "
+                + table
+                + "."
+                + constraint.name()
+                + ". Choose another name");
+      }
       store.add(table, constraint);
     } catch (NyalaException e) {
       if (e.getCause() instanceof MetaException) {
