@@ -51,9 +51,13 @@ public final class ConstraintStatements {
   public void store(TableName table, Constraint constraint) {
     try {
       // The metastore reports a duplicate name as an internal error, because its Thrift interface
-      // does not declare the exception.
+      // does not declare the exception. It has an error of its own for a second primary key.
       if (!constraint.name().isEmpty()
           && store.of(table).stream()
+              .filter(
+                  known ->
+                      known.kind() != Constraint.Kind.PRIMARY_KEY
+                          || known.kind() != constraint.kind())
               .anyMatch(known -> known.name().equalsIgnoreCase(constraint.name()))) {
         throw DdlErrors.failed(
             "Constraint name already exists: "
