@@ -72,7 +72,10 @@ public final class TaskProtocol {
    */
   public static final String FETCH = "exchange.fetch";
 
-  /** Tells a task that a consumer needs no more pages. Request: task id and partition. */
+  /**
+   * Notifies a task that the consumer of one of its output partitions will fetch no more pages of
+   * rows. The request contains the task id and the number of that partition.
+   */
   public static final String ABANDON = "exchange.abandon";
 
   /**

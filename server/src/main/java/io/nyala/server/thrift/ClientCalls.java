@@ -285,7 +285,7 @@ final class ClientCalls implements TCLIService.Iface {
       Map<String, String> answer = new HashMap<>();
       answer.put(
           "hive.server2.thrift.resultset.default.fetch.size", Integer.toString(DEFAULT_FETCH_SIZE));
-      // Hive's JDBC driver uses this value for DatabaseMetaData.nullsAreSortedHigh.
+      // Hive's JDBC driver answers DatabaseMetaData.nullsAreSortedHigh from the setting below.
       answer.put(
           SessionSetting.NULLS_LAST.key(),
           Boolean.toString(session.settings().flag(SessionSetting.NULLS_LAST)));

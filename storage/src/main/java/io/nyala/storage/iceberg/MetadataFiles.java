@@ -35,12 +35,12 @@ final class MetadataFiles implements FileIO {
 
   @Override
   public OutputFile newOutputFile(String location) {
-    throw new UnsupportedOperationException("Iceberg tables are only read");
+    throw new UnsupportedOperationException("MetadataFiles only reads; use WritableFiles");
   }
 
   @Override
   public void deleteFile(String location) {
-    throw new UnsupportedOperationException("Iceberg tables are only read");
+    throw new UnsupportedOperationException("MetadataFiles only reads; use WritableFiles");
   }
 
   /**

@@ -20,7 +20,7 @@ import org.apache.orc.impl.SchemaEvolution;
  * that follows the columns of the row key.
  */
 final class OrcLayout {
-  /** A generated column with the position of each row in its file. */
+  /** A column that is not stored: the reader fills it with the number of each row in the file. */
   static final ScanColumn ROW_NUMBER = RowNumbers.COLUMN;
 
   // The top-level columns of a transactional file, with their positions.

@@ -40,7 +40,7 @@ record RequiredKeys(List<ScanColumn> columns, @Nullable VisibleRows filter) {
     Statistics statistics = new Statistics(file);
     if (statistics.maximum(OrcLayout.OPERATION) > 0) {
       // An operation other than insert (0) occurs in a data file only if Hive 2 or earlier wrote
-      // it. These versions merged updates by rules that are not implemented.
+      // it. Nyala refuses such a file, because it cannot merge those update events.
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "File "

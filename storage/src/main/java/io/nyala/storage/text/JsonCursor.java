@@ -189,7 +189,7 @@ final class JsonCursor {
     return false;
   }
 
-  /** Returns a string's content in UTF-8, with its escape sequences decoded. */
+  /** Returns the characters of a JSON string in UTF-8, with its escape sequences decoded. */
   byte[] unescape(int from, int to) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(to - from);
     int i = from;

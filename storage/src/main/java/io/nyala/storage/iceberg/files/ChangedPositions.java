@@ -142,7 +142,10 @@ public final class ChangedPositions {
     return HiveErrors.mergeCardinality(table.toString());
   }
 
-  /** Returns the heap bytes of all positions. Takes time in proportion to the number of files. */
+  /**
+   * Returns the heap bytes that the bitmaps of row positions use. Visits every data file, so it
+   * should not be called for each batch.
+   */
   public long retainedBytes() {
     long bytes = 0;
     for (Map.Entry<ByteBuffer, Positions> file : files.entrySet()) {

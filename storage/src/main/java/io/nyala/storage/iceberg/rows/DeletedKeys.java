@@ -76,7 +76,10 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
     return ((long) key.hash() << Integer.SIZE) | key.length();
   }
 
-  /** Returns the first slot to probe: the top log2(size) bits of the hash. */
+  /**
+   * Returns the slot of the hash table at which the search for a key begins. The slot is the
+   * highest log2(size) bits of the hash.
+   */
   private static int initialSlot(int hash, int size) {
     return hash >>> (Integer.numberOfLeadingZeros(size) + 1);
   }

@@ -16,7 +16,10 @@ public final class Aliases {
   /** For clauses that cannot refer to aliases. */
   public static final Aliases NONE = new Aliases(Map.of(), Order.NEVER);
 
-  /** Defines whether an alias or a column of FROM takes precedence. */
+  /**
+   * Decides what a name means if it is both an alias of the SELECT list and a column of a table in
+   * FROM.
+   */
   public enum Order {
     /** Aliases are not visible: WHERE, ON and the SELECT list itself. */
     NEVER,
