@@ -55,7 +55,7 @@ public record IcebergDefinition(
    * Returns the transforms of the current partition spec. Omits {@code void}, which marks a removed
    * field in format version 1.
    */
-  private static List<PartitionTransform> partitioning(TableMetadata metadata) {
+  static List<PartitionTransform> partitioning(TableMetadata metadata) {
     List<PartitionTransform> transforms = new ArrayList<>();
     for (PartitionField field : metadata.spec().fields()) {
       Matcher transform = TRANSFORM.matcher(field.transform().toString());

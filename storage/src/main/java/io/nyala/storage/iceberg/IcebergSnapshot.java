@@ -150,7 +150,7 @@ public final class IcebergSnapshot {
    */
   public IcebergLayout layout() {
     return new IcebergLayout(
-        WriteRules.partitioning(metadata.spec(), schema), metadata.formatVersion() >= 3);
+        IcebergDefinition.partitioning(metadata), metadata.formatVersion() >= 3);
   }
 
   /** Returns the given rules, extended by the columns' write defaults of format version 3. */

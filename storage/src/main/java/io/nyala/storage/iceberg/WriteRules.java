@@ -1,49 +1,19 @@
 package io.nyala.storage.iceberg;
 
-import io.nyala.spi.catalog.PartitionTransform;
 import io.nyala.spi.expression.ByteString;
 import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.TypeKind;
 import io.nyala.storage.partition.PartitionValues;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.apache.iceberg.PartitionField;
-import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Types;
 
-/** Translates the partition spec and the write defaults of a table for the planner. */
+/** Translates the write defaults of an Iceberg table into HiveQL for the planner. */
 final class WriteRules {
-  private static final Pattern TRANSFORM =
-      Pattern.compile("(identity|year|month|day|hour|bucket|truncate)(?:\\[([0-9]+)])?");
-
   private WriteRules() {}
-
-  /**
-   * Returns the transforms of a partition spec. Omits void transforms (always NULL) and unknown
-   * transforms.
-   */
-  static List<PartitionTransform> partitioning(PartitionSpec spec, Schema schema) {
-    List<PartitionTransform> transforms = new ArrayList<>();
-    for (PartitionField field : spec.fields()) {
-      Matcher matcher = TRANSFORM.matcher(field.transform().toString());
-      if (matcher.matches()) {
-        transforms.add(
-            new PartitionTransform(
-                PartitionTransform.Kind.valueOf(matcher.group(1).toUpperCase(Locale.ROOT)),
-                schema.findColumnName(field.sourceId()).toLowerCase(Locale.ROOT),
-                matcher.group(2) == null ? 0 : Integer.parseInt(matcher.group(2))));
-      }
-    }
-    return transforms;
-  }
 
   /** Returns the write defaults of the columns as HiveQL expressions, by the name of the column. */
   static Map<String, String> defaults(Schema schema) {
