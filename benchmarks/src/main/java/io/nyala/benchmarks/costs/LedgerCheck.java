@@ -40,6 +40,7 @@ public final class LedgerCheck implements Callable<Integer> {
   private static final List<String> LEDGER_COLUMNS =
       List.of("cpu_seconds", "read_bytes", "written_bytes", "namenode_calls", "metastore_calls");
 
+  private static final int SMALL_QUERY_ROUNDS = 10;
   private static final int SAVE_INTERVAL_MILLIS = 2000;
 
   /** The sandbox's replication. Each DataNode counts its own copy of a written block. */
@@ -110,7 +111,8 @@ public final class LedgerCheck implements Callable<Integer> {
       throws Exception {
     List<Long> processes =
         Stream.of("coordinator", "executor1", "executor2")
-            .map(name -> processId(sandbox, name))
+            .flatMap(name -> sandbox.process(name).handle().stream())
+            .map(ProcessHandle::pid)
             .toList();
     ThreadCpuSampler threads = new ThreadCpuSampler(processes);
     var unused = sampling.scheduleWithFixedDelay(threads::sample, 1, 1, TimeUnit.SECONDS);
@@ -138,7 +140,14 @@ public final class LedgerCheck implements Callable<Integer> {
         work.runRound();
       }
       Map<String, Double> growth = readFigures.call();
+      // Long queries hide errors per statement, so small queries are also measured on their own.
+      for (int i = 0; i < SMALL_QUERY_ROUNDS; i++) {
+        work.runSmallQueries();
+      }
+      Map<String, Double> small = readFigures.call();
+      small.replaceAll((name, after) -> after - growth.getOrDefault(name, 0.0));
       growth.replaceAll((name, after) -> after - before.getOrDefault(name, 0.0));
+      small.forEach((name, value) -> growth.put("small " + name, value));
       return growth;
     }
   }
@@ -170,18 +179,19 @@ public final class LedgerCheck implements Callable<Integer> {
     text.append(
         formatRow("CPU seconds", usersCpu, 0, "Linux, statement threads", statementThreads));
     text.append(
+        formatRow(
+            "CPU seconds, 1,000 small queries",
+            growthOf(growth, "small user cpu_seconds"),
+            0,
+            "Linux, statement threads",
+            growthOf(growth, "small " + ThreadRole.STATEMENTS.name())));
+    text.append(
         formatRow(growth, "CPU seconds", "cpu_seconds", "Linux, whole processes", "processes", 1));
     text.append(formatRow(growth, "MB read", "read_bytes", "DataNodes", "sent", 1e6));
     text.append(formatRow(growth, "MB written", "written_bytes", "DataNodes", "received", 1e6));
     text.append(formatRow(growth, "NameNode calls", "namenode_calls", "NameNodes", "NameNodes", 1));
     text.append(
-        formatRow(
-            growth,
-            "metastore calls",
-            "metastore_calls",
-            "metastore, upper bound",
-            "metastore",
-            1));
+        formatRow(growth, "metastore calls", "metastore_calls", "metastore", "metastore", 1));
     text.append("\n| CPU time according to Linux | seconds | share |\n|---|---:|---:|\n");
     for (ThreadRole role : ThreadRole.values()) {
       double seconds = growthOf(growth, role.name());

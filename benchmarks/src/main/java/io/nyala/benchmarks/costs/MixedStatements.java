@@ -43,13 +43,17 @@ final class MixedStatements implements AutoCloseable {
             + " JOIN orders ON l_orderkey = o_orderkey GROUP BY o_orderpriority");
     run(analyst, "SELECT * FROM orders ORDER BY o_totalprice LIMIT 50000");
     run(analyst, "SELECT count(*), max(delay) FROM travel.flights");
-    for (int i = 0; i < SMALL_QUERIES_PER_ROUND; i++) {
-      run(analyst, "SELECT n_name FROM nation WHERE n_nationkey = " + i % 25);
-    }
+    runSmallQueries();
     readAll(analyst.getMetaData().getColumns(null, "tpch", "%", "%"));
     runToFailure("SELECT no_such_column FROM nation", 0);
     runToFailure("SELECT count(assert_true(l_orderkey < 50000)) FROM lineitem", 0);
     runToFailure("SELECT max(a.l_tax * b.l_quantity + a.l_partkey) FROM lineitem a, lineitem b", 2);
+  }
+
+  void runSmallQueries() throws SQLException {
+    for (int i = 0; i < SMALL_QUERIES_PER_ROUND; i++) {
+      run(analyst, "SELECT n_name FROM nation WHERE n_nationkey = " + i % 25);
+    }
   }
 
   private void runToFailure(String sql, int timeoutSeconds) {

@@ -27,6 +27,8 @@ final class ServerCounters implements AutoCloseable {
           .map(method -> (method + "NumOps").toLowerCase(Locale.ROOT))
           .collect(Collectors.toSet());
 
+  private static final String COORDINATOR_USER = "nyala";
+
   private final JMXConnector connector;
 
   @SuppressWarnings("BanJNDI") // the address comes from a process of the command's own sandbox
@@ -52,12 +54,16 @@ final class ServerCounters implements AutoCloseable {
     return sum("Hadoop:service=*,name=DataNodeActivity*", counter::equals);
   }
 
-  /**
-   * Returns an upper bound of the calls that the metastore has answered. The metastore has one
-   * timer for each method, and also counts the methods that run inside other methods.
-   */
+  /** Returns the Thrift calls that the sandbox's metastore has received from the coordinator. */
   long metastoreCalls() throws IOException, JMException {
-    return sum("metrics:name=api_*", "Count"::equals);
+    return (Long)
+        connector
+            .getMBeanServerConnection()
+            .invoke(
+                new ObjectName("io.nyala.sandbox:name=MetastoreCalls"),
+                "callsOf",
+                new Object[] {COORDINATOR_USER},
+                new String[] {String.class.getName()});
   }
 
   private long sum(String beanPattern, Predicate<String> isSummed) throws IOException, JMException {

@@ -20,7 +20,8 @@ final class ThreadCpuSampler {
   enum ThreadRole {
     STATEMENTS(
         "threads that work for statements",
-        "worker-(\\d|relief)|storage-io|spill-io|nyala-(compilati|statement|control|thrift-wo)"),
+        "worker-(\\d|relief)|storage-io|spill-io|nyala-(compilati|statement|control|thrift-wo)"
+            + "|nyala-rpc-(contr|data)"),
     JIT_COMPILER("just-in-time compilers", "C[12] Compiler|Sweeper"),
     GARBAGE_COLLECTOR("garbage collection", "GC Thread|G1 |VM Thread"),
     NETWORK("network threads between processes and to clients", "nyala-rpc|nyala-thrift"),

@@ -44,6 +44,9 @@ final class CheckedQueries {
           + " FROM lineitem a JOIN lineitem b ON a.l_partkey = b.l_partkey AND a.l_suppkey = b.l_suppkey"
           + " WHERE a.l_shipdate < b.l_shipdate";
 
+  private static final String PART_KEYS =
+      "SELECT l_orderkey, l_linenumber, l_partkey FROM lineitem";
+
   static final int NATIONS = 25;
 
   /** An order of TPC-H has fewer lines than this number. */
@@ -54,38 +57,57 @@ final class CheckedQueries {
   /** The part key of each row of lineitem, at the index that {@link #rowIndex} returns. */
   private final int[] partKeys;
 
-  CheckedQueries(BenchmarkSettings settings) throws IOException, SQLException {
-    Path directory = Files.createDirectories(settings.dataDirectory("answers"));
-    try (DuckDbPeer duckDb = new DuckDbPeer(settings, false)) {
-      duckDb.start();
-      List<String> queries = new ArrayList<>(List.of(VICTIM, SCAN, JOIN));
-      for (int nation = 0; nation < NATIONS; nation++) {
-        queries.add(smallQuery(nation));
-      }
-      for (String query : queries) {
-        expectedRows.put(query, queryDuckDb(duckDb, directory, query));
-      }
-      List<List<@Nullable Object>> lines =
-          queryDuckDb(
-              duckDb, directory, "SELECT l_orderkey, l_linenumber, l_partkey FROM lineitem");
-      long maxOrder = lines.stream().mapToLong(line -> longAt(line, 0)).max().orElse(0);
-      partKeys = new int[rowIndex(maxOrder, LINES_PER_ORDER)];
-      for (List<@Nullable Object> line : lines) {
-        partKeys[rowIndex(longAt(line, 0), longAt(line, 1))] = (int) longAt(line, 2);
-      }
+  /** Reads the answers that {@link #computeAnswers} has written. */
+  CheckedQueries(Path directory) throws IOException {
+    List<String> queries = allQueries();
+    for (int i = 0; i < queries.size(); i++) {
+      expectedRows.put(queries.get(i), AnswerFile.read(answerFile(directory, i)));
     }
+    List<List<@Nullable Object>> lines = requireNonNull(expectedRows.remove(PART_KEYS));
+    long maxOrder = lines.stream().mapToLong(line -> longAt(line, 0)).max().orElse(0);
+    partKeys = new int[rowIndex(maxOrder, LINES_PER_ORDER)];
+    for (List<@Nullable Object> line : lines) {
+      partKeys[rowIndex(longAt(line, 0), longAt(line, 1))] = (int) longAt(line, 2);
+    }
+  }
+
+  /**
+   * Lets DuckDB answer all queries, unless it has done so before. Returns the answers' directory.
+   */
+  static Path computeAnswers(BenchmarkSettings settings) throws IOException, SQLException {
+    List<String> queries = allQueries();
+    Path directory = settings.dataDirectory("answers").resolve("neighbours");
+    Path completionMarker =
+        Files.createDirectories(directory).resolve("complete-" + queries.hashCode());
+    if (!Files.exists(completionMarker)) {
+      try (DuckDbPeer duckDb = new DuckDbPeer(settings, false)) {
+        duckDb.start();
+        for (int i = 0; i < queries.size(); i++) {
+          Path queryFile = Files.writeString(directory.resolve("query.sql"), queries.get(i));
+          duckDb.run(
+              new BenchmarkQuery("neighbours", queries.get(i), queryFile),
+              answerFile(directory, i));
+        }
+      }
+      Files.createFile(completionMarker);
+    }
+    return directory;
+  }
+
+  private static List<String> allQueries() {
+    List<String> queries = new ArrayList<>(List.of(VICTIM, SCAN, JOIN, PART_KEYS));
+    for (int nation = 0; nation < NATIONS; nation++) {
+      queries.add(smallQuery(nation));
+    }
+    return queries;
+  }
+
+  private static Path answerFile(Path directory, int queryIndex) {
+    return directory.resolve(queryIndex + ".duckdb");
   }
 
   static String smallQuery(int nation) {
     return "SELECT n_name, n_regionkey FROM nation WHERE n_nationkey = " + nation;
-  }
-
-  private static List<List<@Nullable Object>> queryDuckDb(
-      DuckDbPeer duckDb, Path directory, String query) throws IOException {
-    Path queryFile = Files.writeString(directory.resolve("neighbours.sql"), query);
-    Path answerFile = directory.resolve("neighbours.duckdb");
-    duckDb.run(new BenchmarkQuery("neighbours", query, queryFile), answerFile);
-    return AnswerFile.read(answerFile);
   }
 
   private static long longAt(List<@Nullable Object> row, int column) {

@@ -14,10 +14,14 @@ import java.util.concurrent.Future;
 final class NeighbourLoad {
   /** A period, such as the run of one query, in the time of {@link System#nanoTime}. */
   record Period(long beginNanos, long endNanos) {
+    long nanos() {
+      return endNanos - beginNanos;
+    }
+
     /** Returns which fraction of this period lies within another period. */
     double fractionWithin(Period other) {
       long overlap = Math.min(endNanos, other.endNanos) - Math.max(beginNanos, other.beginNanos);
-      return overlap <= 0 ? 0 : (double) overlap / (endNanos - beginNanos);
+      return overlap <= 0 ? 0 : (double) overlap / nanos();
     }
   }
 

@@ -1,69 +1,91 @@
 package io.nyala.benchmarks.neighbour;
 
-import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
-/**
- * The measurements for one neighbour.
- *
- * @param victimBefore the victim alone, at the beginning of each round
- * @param victimAfter the victim alone, at the end of each round
- * @param completedUnits all units of work that the neighbour completed, also between the phases
- */
-record NeighbourResult(
-    Neighbour neighbour,
-    PhaseTotals victimBefore,
-    PhaseTotals neighbourAlone,
-    PhaseTotals together,
-    PhaseTotals victimAfter,
-    long completedUnits) {
+/** The sums over all rounds for one condition: the victim alone, or beside one neighbour. */
+final class NeighbourResult {
+  private static final int GOAL_PERCENT = 10;
 
-  /** Formats one Markdown table for the victim, and one for the neighbours. */
-  static String formatTables(List<NeighbourResult> results) {
+  private final LatencySample latencies = new LatencySample();
+  private int discardedQueries;
+  private long undisturbedNanos;
+  private long clusterCpuNanos;
+  private long loadNanos;
+  private double neighbourUnits;
+
+  void addBlock(long[] latencyNanos, long wallNanos, long cpuNanos) {
+    latencies.addBlock(latencyNanos);
+    undisturbedNanos += wallNanos;
+    clusterCpuNanos += cpuNanos;
+  }
+
+  void addDiscardedQueries(int count) {
+    discardedQueries += count;
+  }
+
+  void addNeighbourUnits(double units, long wallNanos) {
+    neighbourUnits += units;
+    loadNanos += wallNanos;
+  }
+
+  /** Formats one Markdown table for the victim, and one for the load. */
+  static String formatTables(NeighbourResult alone, Map<Neighbour, NeighbourResult> results) {
     StringBuilder text = new StringBuilder();
-    text.append("| neighbour | p50 alone | p50 beside | p95 alone | p95 beside | change of p95 |")
-        .append(" noise of p95 | queries |\n|---|---:|---:|---:|---:|---:|---:|---:|\n");
-    results.forEach(result -> text.append(result.formatVictimRow()));
-    text.append("\n| neighbour | sessions | completed | per second alone | per second beside |")
-        .append(" cluster CPU | client CPU |\n|---|---:|---:|---:|---:|---:|---:|\n");
-    results.forEach(result -> text.append(result.formatNeighbourRow()));
+    text.append(
+            "| neighbour | queries | discarded | p50 ms | p95 ms | change of p95 | 90 % interval | goal |\n")
+        .append("|---|---:|---:|---:|---:|---:|---:|---|\n")
+        .append(alone.formatLatencies("none"))
+        .append(" | | |\n");
+    results.forEach(
+        (neighbour, result) ->
+            text.append(result.formatLatencies(neighbour.label()))
+                .append(result.formatChangeFrom(alone)));
+    text.append("\n| neighbour | sessions | per second | processors used by the cluster |\n")
+        .append("|---|---:|---:|---:|\n")
+        .append(String.format(Locale.ROOT, "| none | | | %.2f |\n", alone.clusterProcessors()));
+    results.forEach((neighbour, result) -> text.append(result.formatLoad(neighbour)));
     return text.toString();
   }
 
-  String formatVictimRow() {
-    PhaseTotals alone = victimBefore.plus(victimAfter);
+  private String formatLatencies(String label) {
     return String.format(
         Locale.ROOT,
-        "| %s | %.1f | %.1f | %.1f | %.1f | %+.0f %% | %+.0f %% | %d, %d |\n",
-        neighbour.label(),
-        alone.latencyMillis(50),
-        together.latencyMillis(50),
-        alone.latencyMillis(95),
-        together.latencyMillis(95),
-        percentChangeOfP95(alone, together),
-        percentChangeOfP95(victimBefore, victimAfter),
-        alone.queryCount(),
-        together.queryCount());
+        "| %s | %d | %d | %.1f | %.1f |",
+        label,
+        latencies.queryCount(),
+        discardedQueries,
+        latencies.millisAt(50),
+        latencies.millisAt(95));
   }
 
-  private String formatNeighbourRow() {
-    PhaseTotals alone = victimBefore.plus(victimAfter);
+  private String formatChangeFrom(NeighbourResult alone) {
+    LatencySample.Change change = latencies.changeOfP95From(alone.latencies);
+    String verdict =
+        change.highPercent() < GOAL_PERCENT
+            ? "met"
+            : change.lowPercent() >= GOAL_PERCENT ? "missed" : "undecided";
     return String.format(
         Locale.ROOT,
-        "| %s | %d | %d %s | %.1f | %.1f | %.2f, %.2f, %.2f | %.2f |\n",
+        " %+.0f %% | %+.0f to %+.0f %% | %s |\n",
+        change.percent(),
+        change.lowPercent(),
+        change.highPercent(),
+        verdict);
+  }
+
+  private String formatLoad(Neighbour neighbour) {
+    return String.format(
+        Locale.ROOT,
+        "| %s | %d | %.1f %s | %.2f |\n",
         neighbour.label(),
         neighbour.sessions(),
-        completedUnits,
+        neighbourUnits * 1e9 / loadNanos,
         neighbour.unit(),
-        neighbourAlone.neighbourUnitsPerSecond(),
-        together.neighbourUnitsPerSecond(),
-        alone.clusterProcessors(),
-        neighbourAlone.clusterProcessors(),
-        together.clusterProcessors(),
-        together.clientProcessors());
+        clusterProcessors());
   }
 
-  private static double percentChangeOfP95(PhaseTotals from, PhaseTotals to) {
-    return 100 * (to.latencyMillis(95) / from.latencyMillis(95) - 1);
+  private double clusterProcessors() {
+    return (double) clusterCpuNanos / undisturbedNanos;
   }
 }

@@ -2,111 +2,162 @@ package io.nyala.benchmarks.neighbour;
 
 import io.nyala.benchmarks.neighbour.NeighbourLoad.Period;
 import io.nyala.benchmarks.sidebyside.ProcessCpu;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 
 /**
- * Measures the victim and one neighbour in rounds. Each round has four phases: the victim alone,
- * the neighbour alone, both together, and the victim alone again. A slow change of the machine's
- * speed thus affects all phases alike.
+ * Measures the victim in rounds. In each round, the victim runs alone and beside each neighbour.
+ * The neighbours come in random order, so a slow change of the machine's speed affects all of them
+ * alike.
  */
 final class NeighbourRounds {
-  /** The victim pauses between its queries for a random time from this value to three times it. */
-  static final int MIN_PAUSE_MILLIS = 60;
+  private static final int MIN_PAUSE_MILLIS = 50;
+  private static final int MAX_PAUSE_MILLIS = 130;
+  private static final int QUERIES_PER_BLOCK = 8;
 
-  /** How long a neighbour runs before it is measured, so that all of its sessions are at work. */
-  private static final long RAMP_UP_MILLIS = 1000;
+  /** A block of queries is discarded if other programs have used more processors than this. */
+  private static final double MAX_OTHER_PROCESSORS = 0.15;
+
+  private static final long NANOS_PER_TICK = 10_000_000;
 
   private final Connection victimConnection;
-  private final List<Connection> neighbourConnections;
+  private final NeighbourProcess neighbourClients;
   private final CheckedQueries queries;
   private final List<Long> clusterProcessIds;
   private final Random random = new Random(1);
+  private final StringBuilder samples =
+      new StringBuilder("neighbour\tbegin_nanos\tlatency_nanos\tother_processors\n");
+
+  /** The clock, and the CPU time so far of the cluster and of programs that are not measured. */
+  private record Usage(long wallNanos, long clusterNanos, long otherNanos) {}
 
   NeighbourRounds(
       Connection victimConnection,
-      List<Connection> neighbourConnections,
+      NeighbourProcess neighbourClients,
       CheckedQueries queries,
       List<Long> clusterProcessIds) {
     this.victimConnection = victimConnection;
-    this.neighbourConnections = neighbourConnections;
+    this.neighbourClients = neighbourClients;
     this.queries = queries;
     this.clusterProcessIds = clusterProcessIds;
   }
 
-  /** Runs the victim's query and each neighbour for a while, so that their code gets compiled. */
+  /** Runs each neighbour and the victim's query for a while, so that their code gets compiled. */
   void warmUp(List<Neighbour> neighbours, Duration duration) throws Exception {
+    if (duration.isZero()) {
+      return;
+    }
     Duration part = duration.dividedBy(neighbours.size() + 1);
     for (Neighbour neighbour : neighbours) {
-      NeighbourLoad load = new NeighbourLoad(neighbour, neighbourConnections, queries);
-      try {
-        runPhase(new PhaseTotals(), part, true);
-      } finally {
-        load.stop();
-      }
+      neighbourClients.start(neighbour);
+      runVictimWithoutPauses(part);
+      double unused = neighbourClients.stop(new Period(0, 0));
     }
-    long deadline = System.nanoTime() + part.toNanos();
+    runVictimWithoutPauses(part);
+  }
+
+  private void runVictimWithoutPauses(Duration duration) throws Exception {
+    long deadline = System.nanoTime() + duration.toNanos();
     while (System.nanoTime() - deadline < 0) {
       queries.run(victimConnection, CheckedQueries.VICTIM);
     }
   }
 
   /**
-   * Measures one neighbour.
+   * Runs the rounds, and returns the results as Markdown tables.
    *
-   * @param duration how long victim and neighbour run together in each round. The victim runs alone
-   *     for the same time
+   * @param duration how long the victim is measured beside each neighbour in each round. Each
+   *     comparison needs the victim alone, so that phase is half as long again
    */
-  NeighbourResult measure(Neighbour neighbour, int rounds, Duration duration) throws Exception {
-    PhaseTotals before = new PhaseTotals();
-    PhaseTotals neighbourAlone = new PhaseTotals();
-    PhaseTotals together = new PhaseTotals();
-    PhaseTotals after = new PhaseTotals();
-    long completedUnits = 0;
-    for (int round = 0; round < rounds; round++) {
-      runPhase(before, duration.dividedBy(2), true);
-      NeighbourLoad load = new NeighbourLoad(neighbour, neighbourConnections, queries);
-      Period alonePeriod;
-      Period togetherPeriod;
-      List<Period> units;
-      try {
-        Thread.sleep(RAMP_UP_MILLIS);
-        alonePeriod = runPhase(neighbourAlone, duration.dividedBy(4), false);
-        togetherPeriod = runPhase(together, duration, true);
-      } finally {
-        units = load.stop();
+  String measure(List<Neighbour> neighbours, int rounds, Duration duration) throws Exception {
+    NeighbourResult alone = new NeighbourResult();
+    Map<Neighbour, NeighbourResult> results = new EnumMap<>(Neighbour.class);
+    List<Neighbour> order = new ArrayList<>(neighbours);
+    for (int round = 1; round <= rounds; round++) {
+      System.err.println("  round " + round + " of " + rounds);
+      Period unused = runPhase("none", alone, duration.multipliedBy(3).dividedBy(2));
+      Collections.shuffle(order, random);
+      for (Neighbour neighbour : order) {
+        NeighbourResult result = results.computeIfAbsent(neighbour, key -> new NeighbourResult());
+        neighbourClients.start(neighbour);
+        Period period = runPhase(neighbour.label(), result, duration);
+        result.addNeighbourUnits(
+            neighbourClients.stop(period), period.endNanos() - period.beginNanos());
       }
-      for (Period unit : units) {
-        neighbourAlone.addNeighbourUnits(unit.fractionWithin(alonePeriod));
-        together.addNeighbourUnits(unit.fractionWithin(togetherPeriod));
-      }
-      completedUnits += units.size();
-      runPhase(after, duration.dividedBy(2), true);
     }
-    return new NeighbourResult(neighbour, before, neighbourAlone, together, after, completedUnits);
+    return NeighbourResult.formatTables(alone, results);
   }
 
-  private Period runPhase(PhaseTotals totals, Duration duration, boolean runsVictim)
+  /** Returns each measured query, including the discarded ones, as tab-separated values. */
+  String samples() {
+    return samples.toString();
+  }
+
+  /** Runs one block without measuring it, so that the load is steady, and then measures blocks. */
+  private Period runPhase(String label, NeighbourResult result, Duration duration)
       throws Exception {
-    List<Long> clientProcessIds = List.of(ProcessHandle.current().pid());
-    long clusterCpu = ProcessCpu.nanos(clusterProcessIds);
-    long clientCpu = ProcessCpu.nanos(clientProcessIds);
-    long begin = System.nanoTime();
-    if (runsVictim) {
-      do {
-        Thread.sleep(MIN_PAUSE_MILLIS + random.nextInt(2 * MIN_PAUSE_MILLIS));
-        totals.addLatency(queries.run(victimConnection, CheckedQueries.VICTIM));
-      } while (System.nanoTime() - begin < duration.toNanos());
-    } else {
-      Thread.sleep(duration.toMillis());
+    List<Period> unused = runBlock();
+    Usage first = readUsage();
+    Usage before = first;
+    while (before.wallNanos() - first.wallNanos() < duration.toNanos()) {
+      List<Period> block = runBlock();
+      Usage after = readUsage();
+      long wallNanos = after.wallNanos() - before.wallNanos();
+      double otherProcessors = (double) (after.otherNanos() - before.otherNanos()) / wallNanos;
+      if (otherProcessors > MAX_OTHER_PROCESSORS) {
+        result.addDiscardedQueries(block.size());
+      } else {
+        result.addBlock(
+            block.stream().mapToLong(Period::nanos).toArray(),
+            wallNanos,
+            after.clusterNanos() - before.clusterNanos());
+      }
+      for (Period query : block) {
+        samples.append(
+            String.format(
+                Locale.ROOT,
+                "%s\t%d\t%d\t%.2f\n",
+                label,
+                query.beginNanos(),
+                query.nanos(),
+                otherProcessors));
+      }
+      before = after;
     }
-    long end = System.nanoTime();
-    totals.addTimes(
-        end - begin,
-        ProcessCpu.nanos(clusterProcessIds) - clusterCpu,
-        ProcessCpu.nanos(clientProcessIds) - clientCpu);
-    return new Period(begin, end);
+    return new Period(first.wallNanos(), before.wallNanos());
+  }
+
+  private List<Period> runBlock() throws Exception {
+    List<Period> block = new ArrayList<>();
+    while (block.size() < QUERIES_PER_BLOCK) {
+      Thread.sleep(random.nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
+      long begin = System.nanoTime();
+      block.add(new Period(begin, begin + queries.run(victimConnection, CheckedQueries.VICTIM)));
+    }
+    return block;
+  }
+
+  private Usage readUsage() throws IOException {
+    long cluster = ProcessCpu.nanos(clusterProcessIds);
+    long clients =
+        ProcessCpu.nanos(List.of(ProcessHandle.current().pid(), neighbourClients.processId()));
+    // The first line sums all processors. Its numbers 4 and 5 are idle and iowait; see
+    // proc_stat(5).
+    List<String> lines = Files.readAllLines(Path.of("/proc/stat"));
+    long processors = lines.stream().filter(line -> line.startsWith("cpu")).count() - 1;
+    String[] ticks = lines.get(0).split(" +");
+    long idle = (Long.parseLong(ticks[4]) + Long.parseLong(ticks[5])) * NANOS_PER_TICK;
+    long now = System.nanoTime();
+    return new Usage(now, cluster, processors * now - idle - cluster - clients);
   }
 }

@@ -8,13 +8,14 @@ import io.nyala.benchmarks.sidebyside.NyalaSetup;
 import io.nyala.benchmarks.sidebyside.PathOptions;
 import io.nyala.sandbox.control.SandboxPrincipals;
 import io.nyala.sandbox.control.data.KerberosUser;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,12 +43,12 @@ public final class NoisyNeighbours implements Callable<Integer> {
       description = "Kinds of load to measure.")
   private List<Neighbour> neighbours = List.of();
 
-  @Option(names = "--rounds", defaultValue = "3", description = "Rounds for each neighbour.")
+  @Option(names = "--rounds", defaultValue = "4", description = "Rounds, each with all neighbours.")
   private int rounds;
 
   @Option(
       names = "--seconds",
-      defaultValue = "7",
+      defaultValue = "8",
       description = "Time for which victim and neighbour run together in each round.")
   private int seconds;
 
@@ -62,6 +63,12 @@ public final class NoisyNeighbours implements Callable<Integer> {
       description =
           "Leave the sandbox running. The next run uses it again, and then needs little warm-up.")
   private boolean keepsSandbox;
+
+  @Option(
+      names = "--samples",
+      paramLabel = "<file>",
+      description = "Also write the time and latency of each query to this file.")
+  private @Nullable Path samplesFile;
 
   @Mixin private PathOptions paths = new PathOptions();
 
@@ -87,14 +94,14 @@ public final class NoisyNeighbours implements Callable<Integer> {
             Map.of(),
             Map.of(),
             BenchmarkSettings.readVersions());
-    CheckedQueries queries = new CheckedQueries(settings);
+    Path answers = CheckedQueries.computeAnswers(settings);
     NyalaPeer cluster =
         new NyalaPeer(
             settings, NyalaSetup.DEFAULT, (what, took) -> System.err.println("  " + what));
-    List<NeighbourResult> results;
+    String tables;
     try {
       cluster.start();
-      results = measure(cluster, queries);
+      tables = measure(cluster, answers);
     } finally {
       if (!keepsSandbox) {
         cluster.close();
@@ -106,36 +113,26 @@ public final class NoisyNeighbours implements Callable<Integer> {
                 "commit %s, scale %s, %d rounds of %d s"
                     .formatted(Machine.commit(source), scale, rounds, seconds))
             + "\n"
-            + NeighbourResult.formatTables(results);
+            + tables;
     GeneratedSection.write(paths.reportFile(), "noisy neighbours", report);
     System.out.println(report);
     return 0;
   }
 
-  private List<NeighbourResult> measure(NyalaPeer cluster, CheckedQueries queries)
-      throws Exception {
+  private String measure(NyalaPeer cluster, Path answers) throws Exception {
     KerberosUser victimUser = KerberosUser.login(cluster.sandbox(), SandboxPrincipals.AUDITOR);
-    KerberosUser noisyUser = KerberosUser.login(cluster.sandbox(), SandboxPrincipals.ADMINISTRATOR);
-    List<Connection> connections = new ArrayList<>();
-    try (Connection victim = victimUser.connect("tpch")) {
-      int sessions = neighbours.stream().mapToInt(Neighbour::sessions).max().orElse(0);
-      while (connections.size() < sessions) {
-        connections.add(noisyUser.connect("tpch"));
-      }
+    try (Connection victim = victimUser.connect("tpch");
+        NeighbourProcess clients =
+            new NeighbourProcess(cluster.sandbox().layout().root(), answers)) {
       NeighbourRounds runner =
-          new NeighbourRounds(victim, connections, queries, cluster.processIds());
+          new NeighbourRounds(victim, clients, new CheckedQueries(answers), cluster.processIds());
       runner.warmUp(neighbours, Duration.ofSeconds(warmUpSeconds));
-      List<NeighbourResult> results = new ArrayList<>();
-      for (Neighbour neighbour : neighbours) {
-        NeighbourResult result = runner.measure(neighbour, rounds, Duration.ofSeconds(seconds));
-        System.err.print(result.formatVictimRow());
-        results.add(result);
+      clients.lowerPriority();
+      String tables = runner.measure(neighbours, rounds, Duration.ofSeconds(seconds));
+      if (samplesFile != null) {
+        Files.writeString(samplesFile, runner.samples());
       }
-      return results;
-    } finally {
-      for (Connection connection : connections) {
-        connection.close();
-      }
+      return tables;
     }
   }
 }

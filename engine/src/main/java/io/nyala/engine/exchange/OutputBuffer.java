@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,7 @@ public final class OutputBuffer implements TaskOutput {
   private final MemoryContext memory;
   private final long limitBytes;
   private final PageCompression compression;
+  private volatile LongConsumer remoteBytesListener = bytes -> {};
   private final List<ConsumerQueue> consumerQueues = new ArrayList<>();
   private long bufferedBytes;
   private boolean noMorePages;
@@ -135,7 +137,17 @@ public final class OutputBuffer implements TaskOutput {
           case LZ4 -> true;
           case NONE -> false;
         };
-    return shouldCompress ? Page.compress(batch) : Page.encode(batch);
+    Page page = shouldCompress ? Page.compress(batch) : Page.encode(batch);
+    remoteBytesListener.accept(page.bytes());
+    return page;
+  }
+
+  /**
+   * Sets a listener that receives the size of each page for a consumer in another process. The
+   * listener runs on the producing thread, and must not block.
+   */
+  public void onRemoteBytes(LongConsumer listener) {
+    remoteBytesListener = listener;
   }
 
   /**

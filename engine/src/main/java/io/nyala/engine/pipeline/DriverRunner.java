@@ -37,6 +37,8 @@ public final class DriverRunner {
    */
   private final CostMeter costMeter = CostMeter.current();
 
+  private volatile boolean isQueuedAsBulk;
+
   /**
    * Creates a runner that starts at the first {@link #wake}.
    *
@@ -95,6 +97,7 @@ public final class DriverRunner {
    * work is to release its resources.
    */
   private void submit() {
+    isQueuedAsBulk = queryTime.isBulk();
     if (driver.isCancelled()) {
       pool.executeUrgently(this::run);
     } else {
@@ -113,8 +116,7 @@ public final class DriverRunner {
     }
     long start = System.nanoTime();
     try {
-      CompletableFuture<Void> wait =
-          driver.process(timeSliceNanos, () -> pool.shouldYield(queryTime));
+      CompletableFuture<Void> wait = driver.process(timeSliceNanos, this::shouldYield);
       pool.charge(queryTime, System.nanoTime() - start);
       if (driver.isFinished()) {
         closeAndReport(null);
@@ -135,6 +137,11 @@ public final class DriverRunner {
         throw error;
       }
     }
+  }
+
+  /** A time slice also ends when its query has become a bulk query, which has a lower priority. */
+  private boolean shouldYield() {
+    return pool.shouldYield(queryTime) || queryTime.isBulk() != isQueuedAsBulk;
   }
 
   private void closeAndReport(@Nullable Throwable failure) {

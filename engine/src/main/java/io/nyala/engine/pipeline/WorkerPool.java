@@ -1,5 +1,6 @@
 package io.nyala.engine.pipeline;
 
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.RedactedFailure;
 import io.nyala.spi.process.DaemonThreads;
 import io.nyala.spi.workload.PoolShare;
@@ -88,10 +89,13 @@ public final class WorkerPool implements AutoCloseable {
     this.onFatalError = onFatalError;
     this.busySinceNanos = new AtomicLongArray(threadCount);
     this.reliefThreads =
-        Executors.newCachedThreadPool(DaemonThreads.namedFactory(name + "-relief"));
+        Executors.newCachedThreadPool(
+            CostMeter.chargingHandovers(DaemonThreads.namedFactory(name + "-relief")));
     for (int i = 0; i < threadCount; i++) {
       int number = i;
-      threads.add(DaemonThreads.create(() -> runWorker(number), name + "-" + i));
+      threads.add(
+          CostMeter.chargingHandovers(DaemonThreads.namedFactory(name + "-" + i))
+              .newThread(() -> runWorker(number)));
     }
     threads.add(DaemonThreads.create(this::runWatchdog, name + "-watch"));
     threads.forEach(Thread::start);
@@ -167,7 +171,7 @@ public final class WorkerPool implements AutoCloseable {
    */
   boolean shouldYield(QueryWorkerTime queryTime) {
     return (shortWorkIsWaiting && FairQueue.level(queryTime.usedNanos()) > 0)
-        || (heavyPoolsMustYield && schedule.isHeavy(queryTime.pool().name()));
+        || (heavyPoolsMustYield && schedule.mustYield(queryTime.pool().name()));
   }
 
   private void runWorker(int number) {

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>A pool that has reached its CPU cap waits, even if threads are idle.
  *   <li>A pool is light if it is below its CPU share, and heavy if it has used up that share. Light
  *       pools go before heavy pools. While a light pool is busy (has work), heavy pools also leave
- *       some threads idle (see {@link ProcessorShares}).
+ *       some threads idle (see {@link ProcessorShares}). A light pool that has only {@linkplain
+ *       QueryWorkerTime#isBulk bulk queries} yields to other light pools in the same way.
  *   <li>The {@link FairQueue} chooses among the remaining pools by their weights.
  * </ol>
  *
- * <p>Not thread-safe, except for {@link #isHeavy}.
+ * <p>Not thread-safe, except for {@link #mustYield}.
  */
 final class WorkerSchedule {
   /**
@@ -35,7 +36,7 @@ final class WorkerSchedule {
   private static final long CAP_BURST_NANOS = 100_000_000;
 
   /** One turn of a query on a worker thread. */
-  record Slice(Runnable work, ProcessorShares.Account account) {}
+  record Slice(Runnable work, ProcessorShares.Account account, boolean isBulk) {}
 
   private final int threadCount;
   private final LongSupplier clock;
@@ -59,7 +60,12 @@ final class WorkerSchedule {
 
   void add(QueryWorkerTime queryTime, Runnable work) {
     PoolShare pool = queryTime.pool();
-    queue.add(queryTime, new Slice(work, cpuShares.addTask(pool.name(), pool.weight())));
+    boolean isBulk = queryTime.isBulk();
+    ProcessorShares.Account account =
+        isBulk
+            ? cpuShares.addBulkTask(pool.name(), pool.weight())
+            : cpuShares.addTask(pool.name(), pool.weight());
+    queue.add(queryTime, new Slice(work, account, isBulk));
   }
 
   /**
@@ -76,7 +82,7 @@ final class WorkerSchedule {
   @Nullable Slice next() {
     Slice slice = queue.next(this::isLightAndBelowCap);
     if (slice != null) {
-      queue.forfeitWaitingTime(this::isHeavy);
+      queue.forfeitWaitingTime(this::mustYield);
       return start(slice);
     }
     return start(queue.next(this::mayRun));
@@ -96,7 +102,11 @@ final class WorkerSchedule {
   }
 
   void end(Slice slice) {
-    cpuShares.endTask(slice.account());
+    if (slice.isBulk()) {
+      cpuShares.endBulkTask(slice.account());
+    } else {
+      cpuShares.endTask(slice.account());
+    }
   }
 
   /** Records that a thread has worked for a query. */
@@ -129,9 +139,9 @@ final class WorkerSchedule {
     return Math.max(0, cpuShares.runningHeavyTasks() - cpuShares.heavyTaskLimit());
   }
 
-  /** Returns whether a pool has used up its share. Thread-safe. */
-  boolean isHeavy(String pool) {
-    return cpuShares.isHeavy(pool);
+  /** Returns whether a pool must leave threads to light pools. Thread-safe. */
+  boolean mustYield(String pool) {
+    return cpuShares.mustYield(pool);
   }
 
   /**
@@ -156,12 +166,12 @@ final class WorkerSchedule {
   }
 
   private boolean mayRun(String pool) {
-    return (!isHeavy(pool) || cpuShares.runningHeavyTasks() < cpuShares.heavyTaskLimit())
+    return (!mustYield(pool) || cpuShares.runningHeavyTasks() < cpuShares.heavyTaskLimit())
         && isBelowCap(pool);
   }
 
   private boolean isLightAndBelowCap(String pool) {
-    return !isHeavy(pool) && isBelowCap(pool);
+    return !mustYield(pool) && isBelowCap(pool);
   }
 
   private boolean isBelowCap(String pool) {

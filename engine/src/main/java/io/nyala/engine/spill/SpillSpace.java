@@ -1,5 +1,6 @@
 package io.nyala.engine.spill;
 
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
@@ -37,7 +38,9 @@ public final class SpillSpace implements AutoCloseable {
     this.directories = List.copyOf(directories);
     this.quotaBytes = quotaBytes;
     this.threads =
-        Executors.newFixedThreadPool(threadCount, DaemonThreads.numberedFactory("spill-io-", 0));
+        Executors.newFixedThreadPool(
+            threadCount,
+            CostMeter.chargingHandovers(DaemonThreads.numberedFactory("spill-io-", 0)));
   }
 
   /**

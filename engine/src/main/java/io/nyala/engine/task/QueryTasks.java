@@ -16,6 +16,7 @@ import io.nyala.engine.skew.JoinSkewHandler;
 import io.nyala.engine.spill.SpillArea;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.plan.OutputRouting;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.wire.WireReader;
 import io.nyala.spi.wire.WireWriter;
@@ -28,9 +29,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,18 +116,20 @@ final class QueryTasks {
       MemoryRevocationPolicy revocation =
           new MemoryRevocationPolicy(
               memory, request.forcedSpill(), () -> tasks.values().forEach(Task::wake));
+      Executor urgentWork =
+          work -> services.workers().executeUrgently(() -> queryCost.meter().runWithoutIo(work));
       keyExchange =
           new JoinKeyExchange(
               request.otherExecutors().size(),
               memory.child("join keys exchanged between executors"),
-              services.workers()::executeUrgently,
+              urgentWork,
               message ->
                   callOtherExecutors(services, request, TaskProtocol.SEND_JOIN_KEYS, message));
       skewHandler =
           new JoinSkewHandler(
               request.tasks(),
               request.broadcastFragments(),
-              services.workers()::executeUrgently,
+              urgentWork,
               message ->
                   callOtherExecutors(
                       services, request, TaskProtocol.REPLICATE_SKEWED_KEY, message));
@@ -152,6 +157,7 @@ final class QueryTasks {
                 skewHandler));
       }
       request.tasks().forEach(this::markConsumerAsLocal);
+      request.tasks().forEach(spec -> countResultBytes(spec, queryTime));
     } catch (RuntimeException e) {
       cancellation.cancel(releasedError(attemptId));
       tasks.values().forEach(Task::applyCancellation);
@@ -182,6 +188,22 @@ final class QueryTasks {
         }
       }
     }
+  }
+
+  /**
+   * Reports the size of the rows that a task sends to the coordinator. A task cannot tell the
+   * coordinator from a single consumer on another executor, so rows for such a consumer count too.
+   */
+  private void countResultBytes(TaskSpec spec, QueryWorkerTime queryTime) {
+    if (spec.fragment().outputRouting().kind() == OutputRouting.Kind.GATHER
+        && task(spec.id()).output() instanceof OutputBuffer buffer) {
+      buffer.onRemoteBytes(queryTime::addResultBytes);
+    }
+  }
+
+  /** Runs work on the calling thread, and charges its CPU time to the query. */
+  <T> T charged(Supplier<T> work) {
+    return queryCost.meter().callWithoutIo(work);
   }
 
   /** Sends the same message to all other executors of the query. */

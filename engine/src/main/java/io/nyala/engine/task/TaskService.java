@@ -11,6 +11,7 @@ import io.nyala.engine.profile.ExecutorUsage;
 import io.nyala.engine.skew.JoinSkewHandler;
 import io.nyala.engine.spill.SpillSpace;
 import io.nyala.spi.cost.Cost;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.cost.IoCounters;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
@@ -35,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,11 +108,10 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       return switch (method) {
         case TaskProtocol.CREATE -> create(request);
         case TaskProtocol.RUN -> run(new WireReader(request));
-        case TaskProtocol.PING -> ping();
-        case TaskProtocol.USAGE -> CompletableFuture.completedFuture(usage().encode());
+        case TaskProtocol.PING -> CostMeter.NONE.call(this::ping);
+        case TaskProtocol.USAGE -> answerAsOverhead(() -> usage().encode());
         case TaskProtocol.ANNOUNCE -> handleQueryAnnouncement(new WireReader(request));
-        case TaskProtocol.TAKE_COSTS ->
-            CompletableFuture.completedFuture(executorCosts.takeReport().encode());
+        case TaskProtocol.TAKE_COSTS -> answerAsOverhead(() -> executorCosts.takeReport().encode());
         case TaskProtocol.START -> start(QueryTasks.QueryAttemptId.read(new WireReader(request)));
         case TaskProtocol.STATUS -> status(new WireReader(request));
         case TaskProtocol.CANCEL -> cancel(new WireReader(request));
@@ -133,6 +134,13 @@ public final class TaskService implements RpcHandler, AutoCloseable {
               "The internal call " + method + " failed. See the executor's log.",
               e));
     }
+  }
+
+  /**
+   * Answers a call that belongs to no query, so that the thread's next query does not pay for it.
+   */
+  private static CompletableFuture<ByteBuffer> answerAsOverhead(Supplier<ByteBuffer> answer) {
+    return CompletableFuture.completedFuture(CostMeter.NONE.call(answer));
   }
 
   private void authorize(RpcCaller caller, String method) {
@@ -221,11 +229,14 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     }
     QueryTasks query = create(request);
     Task resultTask = query.task(request.tasks().get(request.tasks().size() - 1).id());
-    query.start();
-    return query
-        .whenEndedOrTimedOut(RUN_RESPONSE_WAIT)
-        .thenCompose(nothing -> createRunResponse(query, resultTask, maxResultBytes))
-        .thenApply(RunResponse::encode);
+    return query.charged(
+        () -> {
+          query.start();
+          return query
+              .whenEndedOrTimedOut(RUN_RESPONSE_WAIT)
+              .thenCompose(nothing -> createRunResponse(query, resultTask, maxResultBytes))
+              .thenApply(RunResponse::encode);
+        });
   }
 
   /**
@@ -279,9 +290,11 @@ public final class TaskService implements RpcHandler, AutoCloseable {
 
   private CompletableFuture<ByteBuffer> status(WireReader in) {
     QueryTasks query = requireQuery(QueryTasks.QueryAttemptId.read(in));
-    return query
-        .status(in.readSignedLong(), services.config().longPollTimeout())
-        .thenApply(QueryStatus::encode);
+    return query.charged(
+        () ->
+            query
+                .status(in.readSignedLong(), services.config().longPollTimeout())
+                .thenApply(QueryStatus::encode));
   }
 
   private CompletableFuture<ByteBuffer> cancel(WireReader in) {
@@ -303,6 +316,11 @@ public final class TaskService implements RpcHandler, AutoCloseable {
       return CompletableFuture.completedFuture(
           new QueryStatus(0, true, Optional.empty(), List.of(), Cost.ZERO).encode());
     }
+    return query.charged(() -> cancelAndRelease(query));
+  }
+
+  private static CompletableFuture<ByteBuffer> cancelAndRelease(QueryTasks query) {
+    QueryTasks.QueryAttemptId key = query.attemptId();
     query.cancel(QueryTasks.releasedError(key));
     return query
         .release()
@@ -320,15 +338,19 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     long maxBytes = in.readSignedLong();
     long bytesPerSecond = in.readSignedLong();
     in.requireEnd();
-    Task task = requireQuery(QueryTasks.QueryAttemptId.of(id)).task(id);
+    QueryTasks query = requireQuery(QueryTasks.QueryAttemptId.of(id));
+    Task task = query.task(id);
     checkPartition(task, partition);
     if (task.output() instanceof OutputBuffer buffer) {
       buffer.setNetworkSpeed(partition, bytesPerSecond);
     }
-    CompletableFuture<FetchedPages> pages =
-        task.output().fetch(partition, token, maxBytes, services.config().longPollTimeout());
-    boolean wasReadyImmediately = pages.isDone();
-    return pages.thenApply(answer -> answer.encode(wasReadyImmediately));
+    return query.charged(
+        () -> {
+          CompletableFuture<FetchedPages> pages =
+              task.output().fetch(partition, token, maxBytes, services.config().longPollTimeout());
+          boolean wasReadyImmediately = pages.isDone();
+          return pages.thenApply(answer -> answer.encode(wasReadyImmediately));
+        });
   }
 
   /** Records that a consumer will fetch no more pages from one output partition of a task. */

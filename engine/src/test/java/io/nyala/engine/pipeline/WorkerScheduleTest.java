@@ -32,7 +32,11 @@ final class WorkerScheduleTest {
     int sliceMillis;
 
     SimulatedDriver(PoolShare pool, int millis) {
-      time = new QueryWorkerTime(pool);
+      this(new QueryWorkerTime(pool), millis);
+    }
+
+    SimulatedDriver(QueryWorkerTime time, int millis) {
+      this.time = time;
       remainingMillis = millis;
       submit();
     }
@@ -75,7 +79,7 @@ final class WorkerScheduleTest {
     millisByPool.merge(pool, 1, Integer::sum);
     driver.remainingMillis--;
     driver.sliceMillis++;
-    boolean mustYield = schedule.excessHeavySlices() > 0 && schedule.isHeavy(pool);
+    boolean mustYield = schedule.excessHeavySlices() > 0 && schedule.mustYield(pool);
     if (driver.remainingMillis > 0 && driver.sliceMillis < SLICE_MILLIS && !mustYield) {
       return false;
     }
@@ -183,5 +187,48 @@ final class WorkerScheduleTest {
     simulate(100_000);
     assertThat(fractionOfThreads("victim")).isCloseTo(0.8, within(0.02));
     assertThat(fractionOfThreads("noisy")).isCloseTo(0.2, within(0.02));
+  }
+
+  private SimulatedDriver startBulkDriver(PoolShare pool, int millis) {
+    QueryWorkerTime time = new QueryWorkerTime(pool);
+    time.addResultBytes(QueryWorkerTime.BULK_RESULT_BYTES + 1);
+    return new SimulatedDriver(time, millis);
+  }
+
+  @Test
+  void theLargeResultOfALightPoolYieldsToAnotherLightPool() {
+    SimulatedDriver first = startBulkDriver(NOISY, 100);
+    SimulatedDriver second = startBulkDriver(NOISY, 100);
+    simulate(5);
+
+    assertThat(runVictimQuery()).isLessThanOrEqualTo(51);
+
+    simulate(100);
+    assertThat(first.remainingMillis + second.remainingMillis).isZero();
+  }
+
+  @Test
+  void theLargeResultOfALightPoolGoesBeforeAHeavyPool() {
+    startEndlessDrivers(NOISY, 12);
+    simulate(2000);
+    SimulatedDriver first = startBulkDriver(VICTIM, 100);
+    SimulatedDriver second = startBulkDriver(VICTIM, 100);
+
+    simulate(101);
+
+    assertThat(first.remainingMillis + second.remainingMillis).isZero();
+  }
+
+  @Test
+  void largeResultsUseAllThreadsAloneAndKeepTheirShareBesideQueriesWithoutPauses() {
+    var unused = List.of(startBulkDriver(NOISY, ENDLESS), startBulkDriver(NOISY, ENDLESS));
+    simulate(1000);
+    assertThat(fractionOfThreads("noisy")).isEqualTo(1.0);
+
+    for (int i = 0; i < 200; i++) {
+      assertThat(runVictimQuery()).isLessThan(400);
+    }
+
+    assertThat(fractionOfThreads("noisy")).isCloseTo(0.5, within(0.04));
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ final class HistoryReader {
   private record DayListing(List<SegmentState> segments, long generation, long listedAtMillis) {}
 
   private final HistoryDirectory directory;
+  private final Function<HistorySegment, Optional<ReadQueries>> ownQueries;
   private final Clock clock;
   private final ReentrantLock listingLock = new ReentrantLock();
 
@@ -81,7 +83,15 @@ final class HistoryReader {
   private final Map<HistorySegment, ReadQueries> queriesOfClosedSegments =
       new LinkedHashMap<>(16, 0.75f, true);
 
-  HistoryReader(HistoryDirectory directory, Clock clock) {
+  /**
+   * @param ownQueries returns the statements of the segment that this coordinator is writing.
+   *     Reading them from the file again would be the largest cost of an open web page
+   */
+  HistoryReader(
+      HistoryDirectory directory,
+      Function<HistorySegment, Optional<ReadQueries>> ownQueries,
+      Clock clock) {
+    this.ownQueries = ownQueries;
     this.directory = directory;
     this.clock = clock;
   }
@@ -186,6 +196,12 @@ final class HistoryReader {
 
   private SegmentState readNewLines(SegmentState before) {
     HistorySegment segment = before.segment();
+    ReadQueries own = ownQueries.apply(segment).orElse(null);
+    if (own != null) {
+      return own.endOffset() == before.index().queryBytes() && before.isReadable()
+          ? before
+          : stateOfOpenSegment(segment, own.queries(), own.endOffset());
+    }
     try {
       ReadQueries added = directory.readQueries(segment, before.index().queryBytes());
       if (added.endOffset() == before.index().queryBytes() && before.isReadable()) {

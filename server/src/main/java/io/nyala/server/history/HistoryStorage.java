@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,7 @@ final class HistoryStorage {
   /** The keys of the statements in this coordinator's report. */
   private volatile Set<String> reportedKeys = Set.of();
 
+  @SuppressWarnings("GuardedBy") // flushedQueriesOf is thread-safe
   HistoryStorage(
       QueryRecorder recorder,
       QueryHistory.Stores stores,
@@ -89,8 +91,13 @@ final class HistoryStorage {
     this.sharedQueries = stores.shared();
     this.config = stores.config();
     this.clock = clock;
-    this.reader = new HistoryReader(stores.directory(), clock);
     this.writer = new HistoryWriter(stores.directory(), sharedQueries.ownId(), recording, clock);
+    this.reader = new HistoryReader(stores.directory(), writer::flushedQueriesOf, clock);
+  }
+
+  @SuppressWarnings("GuardedBy") // this method of the writer is thread-safe
+  void pauseWritesWith(Consumer<String> pause) {
+    writer.pauseWith(pause);
   }
 
   HistoryReader reader() {

@@ -162,7 +162,7 @@ public final class HistoryView {
    * if its count is 0.
    *
    * @param fromMillis ended statements that started before this time are not counted; unfinished
-   *     statements are always counted
+   *     statements are always counted. Under high load, the limit can be up to a minute earlier
    */
   public Map<StatementState, Long> countByState(long fromMillis) {
     Map<StatementState, Long> counts = new EnumMap<>(StatementState.class);
@@ -178,7 +178,7 @@ public final class HistoryView {
         .forEach(query -> counts.merge(query.state(), 1L, Long::sum));
     for (LocalDate day : snapshot.daysFrom(fromMillis)) {
       for (SegmentState segment : snapshot.segments(day)) {
-        if (segment.index().firstStartMillis() >= fromMillis) {
+        if (segment.index().isCountedWhole(fromMillis)) {
           for (Map<StatementState, Long> ofUser : segment.index().countsOf(recent.user())) {
             ofUser.forEach((state, count) -> counts.merge(state, count, Long::sum));
           }

@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The query history of a cluster, as one coordinator provides it. The history records the
@@ -152,6 +153,14 @@ public final class QueryHistory {
     return storage
         .map(stored -> stored.snapshot(isExact))
         .orElseGet(() -> HistorySnapshot.ofMemory(recorder.all()));
+  }
+
+  /**
+   * Sets the action that delays the writing of a statement while other pools need the processors.
+   * The action receives the statement's pool.
+   */
+  public void pauseWritesWith(Consumer<String> pause) {
+    storage.ifPresent(stored -> stored.pauseWritesWith(pause));
   }
 
   Optional<HistoryStorage> storage() {

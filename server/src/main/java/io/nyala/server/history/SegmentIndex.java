@@ -41,6 +41,8 @@ record SegmentIndex(
   private static final int VERSION = 1;
   private static final String ANY = "*";
   private static final int MAX_SET_SIZE = 256;
+  private static final long LARGE_SEGMENT_BYTES = 2 << 20;
+  private static final long COUNT_TOLERANCE_MILLIS = 60_000;
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -94,6 +96,18 @@ record SegmentIndex(
                 byState ->
                     search.states().isEmpty()
                         || !Collections.disjoint(byState.keySet(), search.states()));
+  }
+
+  /**
+   * Returns whether a count of the statements since a time includes the whole segment. That is also
+   * the case for a large segment that begins slightly too early. On a busy cluster, the limit lies
+   * in another segment every few seconds, and an exact count would read each of them.
+   */
+  boolean isCountedWhole(long fromMillis) {
+    return firstStartMillis >= fromMillis
+        || (queryBytes >= LARGE_SEGMENT_BYTES
+            && lastStartMillis >= fromMillis
+            && fromMillis - firstStartMillis <= COUNT_TOLERANCE_MILLIS);
   }
 
   private static boolean mayContain(Set<String> values, String wanted) {

@@ -3,6 +3,7 @@ package io.nyala.server.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nyala.security.audit.StatementRecording;
+import io.nyala.server.history.HistoryDirectory.ReadQueries;
 import io.nyala.server.history.HistorySegment.Part;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.server.profile.ProfileJson;
@@ -56,6 +57,13 @@ final class SegmentWriter {
   /** Returns the keys of all added statements. */
   List<String> keys() {
     return statements.stream().map(stored -> stored.query().key()).toList();
+  }
+
+  /**
+   * Returns what a reader of the file would get. Call this method directly after {@link #flush}.
+   */
+  ReadQueries flushedQueries() {
+    return new ReadQueries(List.copyOf(statements), lengthOf(Part.QUERIES));
   }
 
   boolean isFull() {

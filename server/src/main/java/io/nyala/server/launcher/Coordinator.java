@@ -326,6 +326,7 @@ public final class Coordinator implements AutoCloseable {
     ServerMetrics metrics = monitoring.observe(operations.observers());
     operations.observers().add(history::watch);
     operations.scheduler().onStatementOfLightPool(execution.coordinator()::announceStatement);
+    history.pauseWritesWith(operations.scheduler().processorGate()::pause);
     ledger.costs().addListener(metrics::addCost);
     runningQueries.set(cluster.queriesOfCluster(operations));
     if (configuration.get(IngestConfig.ENABLED)) {

@@ -413,7 +413,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
               .runInterruptibly(
                   () -> statementRunner.compile(operation, statementSession, compiler));
       operation.shortenStatement();
-      accepted.run(() -> operation.meter().run(() -> statementRunner.run(operation, compiled)));
+      Runnable execution =
+          () -> statementRunner.run(operation, compiled, scheduler.processorGate());
+      accepted.run(() -> operation.meter().run(execution));
       operation.compilation().complete(Optional.empty());
     } catch (RejectedExecutionException e) {
       failBeforeStart(operation, serverIsStoppingError(e));

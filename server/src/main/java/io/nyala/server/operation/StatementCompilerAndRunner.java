@@ -7,8 +7,10 @@ import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.statement.ResultSchema;
 import io.nyala.server.statement.ResumeProperties;
 import io.nyala.server.statement.StatementSecrets;
+import io.nyala.server.workload.ProcessorGate;
 import io.nyala.spi.cost.Cost;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.vector.VectorBatch;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -115,7 +117,7 @@ final class StatementCompilerAndRunner {
   }
 
   /** Runs a compiled statement to its end. A failure becomes the state of the operation. */
-  void run(Operation operation, CompiledStatement compiled) {
+  void run(Operation operation, CompiledStatement compiled, ProcessorGate gate) {
     OperationLog log = operation.log();
     String queryId = operation.queryId();
     long start = System.nanoTime();
@@ -126,7 +128,7 @@ final class StatementCompilerAndRunner {
               + queryId
               + "): "
               + StatementSecrets.hide(operation.statement()));
-      long modifiedRows = compiled.run(resultConsumer(operation), operation.cancellation());
+      long modifiedRows = compiled.run(resultConsumer(operation, gate), operation.cancellation());
       operation.cancellation().check();
       operation.session().storeChanges(operation.id().guid());
       operation.setModifiedRows(modifiedRows);
@@ -182,10 +184,24 @@ final class StatementCompilerAndRunner {
     }
   }
 
-  private static ResultConsumer resultConsumer(Operation operation) {
-    return operation.resultSpool().isPresent()
-        ? operation.resultSpool().get()
-        : ResultConsumer.DISCARDING;
+  /** Returns a consumer that fills the spool. For a heavy pool, it pauses before each batch. */
+  private static ResultConsumer resultConsumer(Operation operation, ProcessorGate gate) {
+    if (operation.resultSpool().isEmpty()) {
+      return ResultConsumer.DISCARDING;
+    }
+    ResultSpool spool = operation.resultSpool().get();
+    return new ResultConsumer() {
+      @Override
+      public void accept(VectorBatch batch) {
+        gate.pause(operation.workload().poolName());
+        spool.accept(batch);
+      }
+
+      @Override
+      public boolean retract() {
+        return spool.retract();
+      }
+    };
   }
 
   private static String formatElapsedSeconds(long startNanos) {

@@ -32,6 +32,10 @@ final class CallCostAttribution {
     return currentCall.meter();
   }
 
+  CostMeter currentMeter() {
+    return currentCall.meter();
+  }
+
   /** Charges the current call to the session's user and resource pool. */
   void set(Session session) {
     currentCall.chargeTo(() -> poolOf(session), session.identity().user());

@@ -197,6 +197,11 @@ final class ClientCalls extends MetadataCalls {
     return costAttribution.beginMeasuring();
   }
 
+  /** Returns the meter of the latest call. */
+  CostMeter currentMeter() {
+    return costAttribution.currentMeter();
+  }
+
   /**
    * Charges the current call to the session, and records the call's sequence number so that retries
    * can be recognized.
@@ -473,6 +478,7 @@ final class ClientCalls extends MetadataCalls {
             () -> {
               Operation operation =
                   suspension.await(() -> whenRowsOrTimeout(request.getOperationHandle()));
+              costAttribution.set(operation);
               OperationStatus.describe(operation, request.isGetProgressUpdate(), response);
               return Optional.of(operation);
             }));

@@ -9,6 +9,7 @@ import io.nyala.server.operation.OperationService;
 import io.nyala.server.session.SessionRegistry;
 import io.nyala.server.session.takeover.SessionTakeover;
 import io.nyala.server.takeover.read.PositionCookie;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
@@ -91,6 +92,13 @@ public final class ThriftEndpoint implements MessageHandler {
         callsByConnectionId.computeIfAbsent(
             peer.connectionId(), id -> newClientCalls(id, authority(peer), () -> identify(peer)));
     return new ThriftMessage(calls, message, calls::setCurrentCallHeader, workers).process();
+  }
+
+  /** Charges the encryption to the user and pool of the call that is answered. */
+  @Override
+  public void encryptReply(Peer peer, Runnable encryption) {
+    ClientCalls calls = callsByConnectionId.get(peer.connectionId());
+    (calls == null ? CostMeter.NONE : calls.currentMeter()).runWithoutIo(encryption);
   }
 
   /** Answers each call with QUEUE_FULL, which tells the client to try again. */

@@ -9,10 +9,14 @@ import io.nyala.spi.workload.ProcessorShares;
 import io.nyala.spi.workload.SlotLimits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +30,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>While a light pool has a statement or a call, heavy pools leave some processors free.
  *   <li>While a light pool is idle between two statements, heavy pools run at most one task per
  *       processor. The light pool's next statement then does not have to compete with many runnable
- *       threads.
+ *       threads. A short statement counts as one task from its compilation to its end.
+ *   <li>Long work of a heavy pool, such as receiving a large result, {@linkplain #pause pauses}
+ *       between its steps while light pools need all processors.
  * </ul>
  *
  * <p>No work waits longer than {@link #MAX_DELAY}. The limit prevents a deadlock if the light pool
- * waits for something that the heavy pool holds, such as a lock or a query slot. Waiting work holds
- * no thread. Thread-safe.
+ * waits for something that the heavy pool holds, such as a lock or a query slot. A waiting turn
+ * holds no thread. Thread-safe.
  */
 public final class ProcessorGate {
   static final Duration MAX_DELAY = Duration.ofMillis(200);
@@ -42,12 +48,21 @@ public final class ProcessorGate {
    */
   static final Duration GRACE_PERIOD = Duration.ofMillis(3);
 
+  /**
+   * How long a statement of a heavy pool keeps its turn after its compilation. A statement that
+   * runs longer mostly waits for executors, which apply the shares themselves.
+   */
+  static final Duration MAX_EXTENSION = Duration.ofMillis(25);
+
+  /** Work of a heavy pool that waits between two of its steps. */
+  private record Pause(String pool, long beginNanos, CompletableFuture<Void> ended) {}
+
   /** Runs an action after a delay, on another thread. */
   interface Timer {
     void schedule(Runnable action, long delayNanos);
   }
 
-  /** The permission for one task to use a processor. The owner must call {@link #end} once. */
+  /** The permission for one task to use a processor. The owner must call {@link #end}. */
   public final class Turn {
     private final String pool;
     private final ProcessorShares.Account account;
@@ -56,6 +71,9 @@ public final class ProcessorGate {
 
     /** The turn's place in the fair queue; null if the turn was granted at once. */
     private FairSlotQueue<Turn>.@Nullable Ticket ticket;
+
+    private long extensionEndNanos;
+    private boolean hasEnded;
 
     private Turn(String pool, ProcessorShares.Account account) {
       this.pool = pool;
@@ -67,19 +85,35 @@ public final class ProcessorGate {
       return granted;
     }
 
-    /** Frees the processor, or withdraws the request if the turn has not been granted yet. */
+    /**
+     * Frees the processor, or withdraws the request if the turn has not been granted yet.
+     * Idempotent.
+     */
     public void end() {
       synchronized (lock) {
-        if (waitingTurns.remove(this)) {
-          shares.startTask(account);
+        if (hasEnded) {
+          return;
         }
-        if (ticket != null) {
-          fairQueue.remove(ticket);
-        }
-        shares.endTask(account);
-        openTurnCount--;
+        release(this);
       }
       grantWaitingTurns();
+    }
+
+    /**
+     * Keeps the turn of a heavy pool until {@link #end}, but at most for {@link #MAX_EXTENSION}.
+     * Ends the turn at once if there is no light pool to protect. Without the extension, all
+     * sessions of a pool could have a statement under way when a light pool needs the processors.
+     */
+    void extendBriefly() {
+      synchronized (lock) {
+        if (shares.isHeavy(pool) && shares.hasLightPool() && !waitingTurns.contains(this)) {
+          extensionEndNanos = clock.getAsLong() + MAX_EXTENSION.toNanos();
+          extendedTurns.add(this);
+          scheduleCheck(MAX_EXTENSION.toNanos());
+          return;
+        }
+      }
+      end();
     }
   }
 
@@ -102,6 +136,13 @@ public final class ProcessorGate {
   /** The waiting turns, oldest first. */
   @GuardedBy("lock")
   private final Set<Turn> waitingTurns = new LinkedHashSet<>();
+
+  /** The turns that {@link Turn#extendBriefly} has extended, oldest first. */
+  @GuardedBy("lock")
+  private final Set<Turn> extendedTurns = new LinkedHashSet<>();
+
+  @GuardedBy("lock")
+  private final List<Pause> pauses = new ArrayList<>();
 
   /** When the earliest scheduled check is due; null if none is scheduled. */
   @GuardedBy("lock")
@@ -133,6 +174,56 @@ public final class ProcessorGate {
     }
     grantWaitingTurns();
     return turn;
+  }
+
+  @GuardedBy("lock")
+  private void release(Turn turn) {
+    turn.hasEnded = true;
+    extendedTurns.remove(turn);
+    if (waitingTurns.remove(turn)) {
+      shares.startTask(turn.account);
+    }
+    if (turn.ticket != null) {
+      fairQueue.remove(turn.ticket);
+    }
+    shares.endTask(turn.account);
+    openTurnCount--;
+  }
+
+  /**
+   * Blocks while the pool is heavy and light pools need all processors, but at most for {@link
+   * #MAX_DELAY}. Takes no lock for a light pool. Returns early if the thread is interrupted.
+   */
+  public void pause(String pool) {
+    try {
+      // The timeout matters only when the coordinator stops, because the timer then stops too.
+      whenPauseEnds(pool).get(2 * MAX_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller continues its work.
+    }
+  }
+
+  @SuppressWarnings("GuardedBy") // isHeavy is thread-safe
+  CompletableFuture<Void> whenPauseEnds(String pool) {
+    if (shares.isHeavy(pool)) {
+      synchronized (lock) {
+        if (mustPause(pool)) {
+          Pause pause = new Pause(pool, clock.getAsLong(), new CompletableFuture<>());
+          pauses.add(pause);
+          shares.refresh();
+          scheduleCheck(mustPause(pool) ? shares.nanosUntilRefresh() : 0);
+          return pause.ended();
+        }
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @GuardedBy("lock")
+  private boolean mustPause(String pool) {
+    return shares.isHeavy(pool) && shares.heavyTaskLimit() == 0;
   }
 
   /**
@@ -176,18 +267,45 @@ public final class ProcessorGate {
   }
 
   private void grantWaitingTurns() {
-    List<Turn> granted = new ArrayList<>();
+    List<CompletableFuture<Void>> granted = new ArrayList<>();
     synchronized (lock) {
+      endOverdueExtensions();
+      takeEndedPauses(granted);
       for (Turn turn = nextWaitingTurn(); turn != null; turn = nextWaitingTurn()) {
         waitingTurns.remove(turn);
         shares.startTask(turn.account);
-        granted.add(turn);
+        granted.add(turn.granted);
       }
-      if (!waitingTurns.isEmpty()) {
+      if (!waitingTurns.isEmpty() || !pauses.isEmpty()) {
         scheduleCheck(shares.nanosUntilRefresh());
       }
     }
-    granted.forEach(turn -> turn.granted.complete(null));
+    granted.forEach(future -> future.complete(null));
+  }
+
+  @GuardedBy("lock")
+  private void endOverdueExtensions() {
+    while (!extendedTurns.isEmpty()) {
+      Turn oldest = extendedTurns.iterator().next();
+      long remainingNanos = oldest.extensionEndNanos - clock.getAsLong();
+      if (remainingNanos > 0) {
+        scheduleCheck(remainingNanos);
+        return;
+      }
+      release(oldest);
+    }
+  }
+
+  @GuardedBy("lock")
+  private void takeEndedPauses(List<CompletableFuture<Void>> ended) {
+    for (Iterator<Pause> remaining = pauses.iterator(); remaining.hasNext(); ) {
+      Pause pause = remaining.next();
+      if (!mustPause(pause.pool())
+          || clock.getAsLong() - pause.beginNanos() >= MAX_DELAY.toNanos()) {
+        remaining.remove();
+        ended.add(pause.ended());
+      }
+    }
   }
 
   /** Returns a waiting turn that may run now, or null. */

@@ -136,14 +136,15 @@ public final class StatementScheduler implements AutoCloseable {
       } else if (!ready.isDone()) {
         var unused = ready.thenRun(cancellation.onCancel(() -> ready.complete(null))::close);
       }
-      return ready.thenRun(() -> submit(compilationThreads, () -> runAndEndTurn(task, turn)));
+      return ready.thenRun(() -> submit(compilationThreads, () -> compileInTurn(task, turn)));
     }
 
-    private static void runAndEndTurn(Runnable task, ProcessorGate.Turn turn) {
+    private void compileInTurn(Runnable task, ProcessorGate.Turn turn) {
       try {
         task.run();
       } finally {
-        turn.end();
+        turn.extendBriefly();
+        var unused = ended.thenRun(turn::end);
       }
     }
 

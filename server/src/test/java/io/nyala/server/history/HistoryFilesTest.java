@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -167,5 +168,43 @@ final class HistoryFilesTest {
     storeOneStatementEach(Duration.ofHours(1)).storage().maintain();
 
     assertThat(statements()).map(text -> text.charAt(7)).containsExactly('d', 'c');
+  }
+
+  @Test
+  void aCoordinatorDoesNotReadTheFileThatItIsWriting() throws IOException {
+    Member writer = cluster.start("writer");
+    for (long count = 1; count <= 3; count++) {
+      writer.run("alice", "SELECT 1");
+      writer.tick();
+
+      assertThat(writer.as("alice").countByState(0)).containsEntry(StatementState.FINISHED, count);
+    }
+    assertThat(cluster.files.openedCount(".queries")).isZero();
+  }
+
+  @Test
+  void theWriterPausesForThePoolOfEachStatement() throws IOException {
+    Member writer = cluster.start("writer");
+    List<String> pools = new ArrayList<>();
+    writer.history.pauseWritesWith(pools::add);
+    String queryId = writer.run("alice", "SELECT 1");
+
+    writer.tick();
+
+    assertThat(pools).containsExactly(writer.as("alice").find(queryId).orElseThrow().pool());
+  }
+
+  @Test
+  void onlyALargeSegmentThatBeginsShortlyBeforeTheLimitIsCountedWhole() {
+    List<StoredQuery> statements =
+        Stream.of(0L, 100_000L)
+            .map(start -> new StoredQuery(QueryRecord.builder("id", "ann", start).build(), 0, 0, 0))
+            .toList();
+    SegmentIndex large = SegmentIndex.of(statements, 4 << 20);
+
+    assertThat(large.isCountedWhole(60_000)).isTrue();
+    assertThat(large.isCountedWhole(60_001)).isFalse();
+    assertThat(SegmentIndex.of(statements.subList(0, 1), 4 << 20).isCountedWhole(1)).isFalse();
+    assertThat(SegmentIndex.of(statements, 1000).isCountedWhole(1)).isFalse();
   }
 }

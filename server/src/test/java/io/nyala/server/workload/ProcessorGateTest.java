@@ -6,6 +6,7 @@ import io.nyala.server.workload.ProcessorGate.Turn;
 import io.nyala.spi.workload.Claimant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -102,5 +103,62 @@ final class ProcessorGateTest {
     pass(10);
     assertThat(grantedCount(many)).isOne();
     assertThat(grantedCount(few)).isOne();
+  }
+
+  @Test
+  void aShortStatementOfAHeavyPoolKeepsItsTurnUntilItEnds() {
+    makeHeavy(NOISY);
+    gate.request(VICTIM).end();
+    pass(10);
+    List<Turn> turns = request(NOISY, 6);
+
+    turns.subList(0, 2).forEach(Turn::extendBriefly);
+    pass(ProcessorGate.MAX_EXTENSION.toMillis() - 1);
+    assertThat(grantedCount(turns)).isEqualTo(2);
+    turns.get(0).end();
+    assertThat(grantedCount(turns)).isEqualTo(3);
+    pass(1);
+    assertThat(grantedCount(turns)).as("the second extension is over").isEqualTo(4);
+    turns.get(1).end();
+    assertThat(grantedCount(turns)).isEqualTo(4);
+    assertThat(gate.openTurnCount()).isEqualTo(4);
+  }
+
+  @Test
+  void aPoolThatIsAloneNeitherExtendsTurnsNorPauses() {
+    makeHeavy(NOISY);
+
+    gate.request(NOISY).extendBriefly();
+
+    assertThat(gate.openTurnCount()).isZero();
+    assertThat(gate.whenPauseEnds(NOISY.pool())).isDone();
+    assertThat(alarms).isEmpty();
+  }
+
+  @Test
+  void aHeavyPoolPausesForTheStatementOfALightPool() {
+    makeHeavy(NOISY);
+    Runnable endStatement = gate.openStatement(VICTIM);
+    CompletableFuture<Void> pause = gate.whenPauseEnds(NOISY.pool());
+
+    assertThat(gate.whenPauseEnds(VICTIM.pool())).isDone();
+    pass(50);
+    endStatement.run();
+    pass(ProcessorGate.GRACE_PERIOD.toMillis() - 1);
+    assertThat(pause).isNotDone();
+    pass(1);
+    assertThat(pause).isDone();
+  }
+
+  @Test
+  void noPauseLastsMuchLongerThanTheMaximumDelay() {
+    makeHeavy(NOISY);
+    gate.openStatement(VICTIM);
+    CompletableFuture<Void> pause = gate.whenPauseEnds(NOISY.pool());
+
+    pass(ProcessorGate.MAX_DELAY.toMillis() - 1);
+    assertThat(pause).isNotDone();
+    pass(21);
+    assertThat(pause).isDone();
   }
 }

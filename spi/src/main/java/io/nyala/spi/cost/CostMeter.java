@@ -3,6 +3,8 @@ package io.nyala.spi.cost;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,15 @@ public final class CostMeter {
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
+
+  /**
+   * For a thread of {@link #chargingHandovers}, its CPU time when its last scope ended; null for
+   * other threads.
+   */
+  private static final ThreadLocal<@Nullable AtomicLong> HANDOVER_START_NANOS = new ThreadLocal<>();
+
+  /** A thread that uses more CPU time between two tasks has done other work than a handover. */
+  static final long MAX_HANDOVER_NANOS = 1_000_000;
 
   private final IoCounters ioCounters;
   private final BudgetGate nameNodeBudgetGate;
@@ -65,12 +76,27 @@ public final class CostMeter {
   }
 
   /**
+   * Returns a factory for the threads of a pool that works for statements. Such a thread also
+   * charges each task for its handover: waking up, taking the task from the queue, and decoding the
+   * request. For small statements, handovers take several percent of the CPU time. Work that
+   * belongs to no statement should run through {@link #NONE} on these threads.
+   */
+  public static ThreadFactory chargingHandovers(ThreadFactory threads) {
+    return loop ->
+        threads.newThread(
+            () -> {
+              HANDOVER_START_NANOS.set(new AtomicLong());
+              loop.run();
+            });
+  }
+
+  /**
    * Returns an executor that charges each task to the meter of the thread that submits the task.
    */
   public static Executor propagatingTo(Executor threads) {
     return task -> {
       CostMeter meter = current();
-      threads.execute(meter == NONE ? task : () -> meter.run(task));
+      threads.execute(() -> meter.run(task));
     };
   }
 
@@ -82,7 +108,7 @@ public final class CostMeter {
   public static Executor propagatingWithBudgetTo(Executor threads) {
     return task -> {
       CostMeter meter = current();
-      threads.execute(meter == NONE ? task : () -> meter.runWithinBudget(task, threads));
+      threads.execute(() -> meter.runWithinBudget(task, threads));
     };
   }
 
@@ -151,6 +177,16 @@ public final class CostMeter {
     Scope scope = enterScope(IoCounters.NONE);
     try {
       work.run();
+    } finally {
+      scope.exit();
+    }
+  }
+
+  /** Like {@link #runWithoutIo}, for work that has a result. */
+  public <T> T callWithoutIo(Supplier<T> work) {
+    Scope scope = enterScope(IoCounters.NONE);
+    try {
+      return work.get();
     } finally {
       scope.exit();
     }
@@ -264,21 +300,28 @@ public final class CostMeter {
     private final @Nullable Scope outer;
 
     private long startCpuNanos;
-    private Cost startBytes = Cost.ZERO;
+    private Cost startBytes;
     private Cost unchargedCalls = Cost.ZERO;
 
     Scope(IoCounters counters, @Nullable Scope outer) {
       this.counters = counters;
       this.outer = outer;
-      restart();
+      this.startCpuNanos = outer == null ? cpuNanosBeforeHandover() : outer.startCpuNanos;
+      this.startBytes = counters.ofCurrentThread();
+    }
+
+    private long cpuNanosBeforeHandover() {
+      long now = THREADS.getCurrentThreadCpuTime();
+      AtomicLong handoverStart = HANDOVER_START_NANOS.get();
+      return handoverStart == null ? now : Math.max(handoverStart.get(), now - MAX_HANDOVER_NANOS);
     }
 
     CostMeter meter() {
       return CostMeter.this;
     }
 
-    private void restart() {
-      startCpuNanos = THREADS.getCurrentThreadCpuTime();
+    private void restart(long cpuNanos) {
+      startCpuNanos = cpuNanos;
       startBytes = counters.ofCurrentThread();
     }
 
@@ -288,7 +331,7 @@ public final class CostMeter {
       Cost previousBytes = startBytes;
       Cost calls = unchargedCalls;
       unchargedCalls = Cost.ZERO;
-      restart();
+      restart(THREADS.getCurrentThreadCpuTime());
       add(
           new Cost(
               startCpuNanos - previousCpuNanos,
@@ -304,7 +347,12 @@ public final class CostMeter {
       CURRENT.set(outer);
       charge();
       if (outer != null) {
-        outer.restart();
+        outer.restart(startCpuNanos);
+        return;
+      }
+      AtomicLong handoverStart = HANDOVER_START_NANOS.get();
+      if (handoverStart != null) {
+        handoverStart.set(startCpuNanos);
       }
     }
   }

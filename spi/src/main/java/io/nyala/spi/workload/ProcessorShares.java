@@ -22,8 +22,12 @@ import java.util.function.LongSupplier;
  * that keeps processors reserved for long therefore becomes heavy itself, and cannot withhold more
  * than its share from the other pools. A pool that is alone never waits.
  *
+ * <p>A <em>bulk</em> task produces a large result, usually far ahead of the client that reads it. A
+ * light pool that has only bulk tasks goes before heavy pools, but it yields like a heavy pool
+ * while another light pool has other work.
+ *
  * <p>Each change takes time in proportion to the number of recently active pools. Not thread-safe,
- * except for {@link #isHeavy}.
+ * except for {@link #isHeavy} and {@link #mustYield}.
  */
 public final class ProcessorShares {
   public static final int DEFAULT_RESERVED_PROCESSORS = 2;
@@ -68,18 +72,32 @@ public final class ProcessorShares {
     private int runningTasks;
     private int openStatements;
     private long graceEndNanos;
+    private long lastWorkNanos;
+
+    /** How many of the waiting and running tasks are bulk tasks. */
+    private int bulkTasks;
 
     /** The moving average of the pool's use, as a fraction of all processors. */
     private double use;
 
     private volatile boolean isHeavy;
+    private volatile boolean mustYield;
 
     private Account(long nowNanos) {
       graceEndNanos = nowNanos;
+      lastWorkNanos = nowNanos;
     }
 
     private boolean hasWork() {
       return waitingTasks + runningTasks + openStatements > 0;
+    }
+
+    private boolean hasWorkBesidesBulk() {
+      return waitingTasks + runningTasks + openStatements > bulkTasks;
+    }
+
+    private boolean isUrgentAt(long nanos) {
+      return hasWorkBesidesBulk() || graceEndNanos - nanos > 0;
     }
 
     private boolean isBusyAt(long nanos) {
@@ -121,16 +139,39 @@ public final class ProcessorShares {
     return account;
   }
 
+  /** Like {@link #addTask}, for a bulk task. The caller ends it with {@link #endBulkTask}. */
+  public Account addBulkTask(String pool, int weight) {
+    Account account = recordUseAndGetAccount(pool, weight);
+    account.waitingTasks++;
+    account.bulkTasks++;
+    classifyPools();
+    return account;
+  }
+
+  /** Ends a bulk task. No grace period follows. */
+  public void endBulkTask(Account account) {
+    recordUse();
+    account.runningTasks--;
+    account.bulkTasks--;
+    account.lastWorkNanos = recordedUntilNanos;
+    classifyPools();
+  }
+
   /** Counts a waiting task as running. */
   public void startTask(Account account) {
     account.waitingTasks--;
     account.runningTasks++;
-    runningHeavyTasks += account.isHeavy ? 1 : 0;
+    runningHeavyTasks += account.mustYield ? 1 : 0;
   }
 
   public void endTask(Account account) {
     recordUse();
     account.runningTasks--;
+    beginGracePeriod(account);
+  }
+
+  private void beginGracePeriod(Account account) {
+    account.lastWorkNanos = recordedUntilNanos;
     account.graceEndNanos = recordedUntilNanos + graceNanos;
     classifyPools();
   }
@@ -146,8 +187,7 @@ public final class ProcessorShares {
   public void closeStatement(Account account) {
     recordUse();
     account.openStatements--;
-    account.graceEndNanos = recordedUntilNanos + graceNanos;
-    classifyPools();
+    beginGracePeriod(account);
   }
 
   /** Makes a pool heavy for the near future, for example because it has reached its CPU cap. */
@@ -172,6 +212,15 @@ public final class ProcessorShares {
     return account != null && account.isHeavy;
   }
 
+  /**
+   * Returns whether the tasks of a pool are subject to {@link #heavyTaskLimit}. This holds for a
+   * heavy pool, and for a light pool whose bulk tasks yield to another light pool. Thread-safe.
+   */
+  public boolean mustYield(String pool) {
+    Account account = accounts.get(pool);
+    return account != null && account.mustYield;
+  }
+
   /** Returns whether any light pool has recently had work. */
   public boolean hasLightPool() {
     return hasLightPool;
@@ -193,7 +242,9 @@ public final class ProcessorShares {
   public long nanosUntilRefresh() {
     long nanos = MAX_REFRESH_NANOS;
     for (Account account : accounts.values()) {
-      if (!account.isHeavy && !account.hasWork() && account.isBusyAt(recordedUntilNanos)) {
+      if (!account.isHeavy
+          && !account.hasWorkBesidesBulk()
+          && account.isUrgentAt(recordedUntilNanos)) {
         nanos = Math.min(nanos, account.graceEndNanos - recordedUntilNanos);
       }
     }
@@ -229,7 +280,7 @@ public final class ProcessorShares {
     double unused = chargeBusyPools(true, 1 - usedByLightPools, begin, end);
     accounts
         .values()
-        .removeIf(account -> !account.hasWork() && end - account.graceEndNanos > RETENTION_NANOS);
+        .removeIf(account -> !account.hasWork() && end - account.lastWorkNanos > RETENTION_NANOS);
   }
 
   /**
@@ -241,11 +292,11 @@ public final class ProcessorShares {
   private double chargeBusyPools(boolean heavy, double capacity, long begin, long end) {
     long busyWeight = 0;
     for (Account account : accounts.values()) {
-      busyWeight += account.isHeavy == heavy && account.isBusyAt(begin) ? account.weight : 0;
+      busyWeight += account.mustYield == heavy && account.isBusyAt(begin) ? account.weight : 0;
     }
     double used = 0;
     for (Account account : accounts.values()) {
-      if (account.isHeavy == heavy && account.isBusyAt(begin) && end != begin) {
+      if (account.mustYield == heavy && account.isBusyAt(begin) && end != begin) {
         int wanted = account.waitingTasks + account.runningTasks + reservedProcessors;
         double rate =
             Math.min((double) wanted / processors, capacity * account.weight / busyWeight);
@@ -270,18 +321,31 @@ public final class ProcessorShares {
       heavyWeight += account.isHeavy ? account.weight : 0;
       lightUse += account.isHeavy ? 0 : account.use;
     }
-    int lightTasks = 0;
-    boolean isLightPoolBusy = false;
-    runningHeavyTasks = 0;
+    boolean hasUrgentPool = false;
     hasLightPool = false;
     for (Account account : accounts.values()) {
       double share = shareOf(account, totalWeight, heavyWeight, lightUse);
       double threshold = account.isHeavy ? LIGHT_THRESHOLD : HEAVY_THRESHOLD;
       account.isHeavy = reservedProcessors > 0 && account.use > threshold * share;
-      if (account.isHeavy) {
+      hasLightPool |= !account.isHeavy;
+      hasUrgentPool |= !account.isHeavy && account.isUrgentAt(recordedUntilNanos);
+    }
+    computeHeavyTaskLimit(hasUrgentPool && reservedProcessors > 0);
+  }
+
+  /**
+   * @param bulkTasksYield whether a light pool is busy with other work than bulk tasks
+   */
+  private void computeHeavyTaskLimit(boolean bulkTasksYield) {
+    int lightTasks = 0;
+    boolean isLightPoolBusy = false;
+    runningHeavyTasks = 0;
+    for (Account account : accounts.values()) {
+      account.mustYield =
+          account.isHeavy || (bulkTasksYield && !account.isUrgentAt(recordedUntilNanos));
+      if (account.mustYield) {
         runningHeavyTasks += account.runningTasks;
       } else {
-        hasLightPool = true;
         lightTasks += account.waitingTasks + account.runningTasks;
         isLightPoolBusy |= account.isBusyAt(recordedUntilNanos);
       }

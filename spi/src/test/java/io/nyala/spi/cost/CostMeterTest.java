@@ -96,4 +96,28 @@ class CostMeterTest implements IoCounters {
     assertThat(overhead.take().readBytes()).isEqualTo(-100);
     assertThat(overhead.take().readBytes()).isZero();
   }
+
+  @Test
+  void aPoolThreadChargesTheHandoverToItsNextTaskButNoLongerWork() throws InterruptedException {
+    CostMeter afterHandover = CostMeter.withoutBudget(IoCounters.NONE);
+    CostMeter afterOtherWork = CostMeter.withoutBudget(IoCounters.NONE);
+    Thread thread =
+        CostMeter.chargingHandovers(Thread::new)
+            .newThread(
+                () -> {
+                  CostMeter.NONE.run(() -> useCpu(100 * MILLISECOND));
+                  useCpu(CostMeter.MAX_HANDOVER_NANOS / 2);
+                  afterHandover.run(() -> {});
+                  useCpu(100 * MILLISECOND);
+                  afterOtherWork.run(() -> {});
+                });
+
+    thread.start();
+    thread.join();
+
+    assertThat(afterHandover.cost().cpuNanos())
+        .isBetween(CostMeter.MAX_HANDOVER_NANOS / 2, 90 * MILLISECOND);
+    assertThat(afterOtherWork.cost().cpuNanos())
+        .isBetween(CostMeter.MAX_HANDOVER_NANOS, 90 * MILLISECOND);
+  }
 }

@@ -4,6 +4,8 @@ import io.nyala.spi.cost.Cost;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.cost.IoCounters;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.hadoop.fs.FileSystem;
 
@@ -14,6 +16,22 @@ import org.apache.hadoop.fs.FileSystem;
  */
 public final class StorageCounters implements IoCounters {
   private static final LongAdder METASTORE_CALLS = new LongAdder();
+  private static final Set<Class<?>> KNOWN_FILE_SYSTEMS = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Hadoop's statistics, one for each class of file system. Hadoop returns this list only under a
+   * lock of the whole process, and each task of a statement reads the list twice.
+   */
+  private static volatile List<FileSystem.Statistics> knownStatistics = List.of();
+
+  /** Makes sure that the bytes of a file system are counted for each thread, and returns it. */
+  public static FileSystem counted(FileSystem fileSystem) {
+    if (!KNOWN_FILE_SYSTEMS.contains(fileSystem.getClass())) {
+      refreshStatistics();
+      KNOWN_FILE_SYSTEMS.add(fileSystem.getClass());
+    }
+    return fileSystem;
+  }
 
   /** Counts a call that is being sent to a metastore, and charges it to the thread's statement. */
   public static void countMetastoreCall() {
@@ -22,8 +40,8 @@ public final class StorageCounters implements IoCounters {
   }
 
   @SuppressWarnings("deprecation") // the replacement, StorageStatistics, has no values per thread
-  private static List<FileSystem.Statistics> statisticsOfFileSystems() {
-    return FileSystem.getAllStatistics();
+  private static synchronized void refreshStatistics() {
+    knownStatistics = FileSystem.getAllStatistics();
   }
 
   /** Returns the bytes that the current thread has read and written. */
@@ -31,7 +49,7 @@ public final class StorageCounters implements IoCounters {
   public Cost ofCurrentThread() {
     long readBytes = 0;
     long writtenBytes = 0;
-    for (FileSystem.Statistics statistics : statisticsOfFileSystems()) {
+    for (FileSystem.Statistics statistics : knownStatistics) {
       FileSystem.Statistics.StatisticsData ofThread = statistics.getThreadStatistics();
       readBytes += ofThread.getBytesRead();
       writtenBytes += ofThread.getBytesWritten();
@@ -43,7 +61,8 @@ public final class StorageCounters implements IoCounters {
   public Cost ofProcess() {
     long readBytes = 0;
     long writtenBytes = 0;
-    for (FileSystem.Statistics statistics : statisticsOfFileSystems()) {
+    refreshStatistics();
+    for (FileSystem.Statistics statistics : knownStatistics) {
       readBytes += statistics.getBytesRead();
       writtenBytes += statistics.getBytesWritten();
     }

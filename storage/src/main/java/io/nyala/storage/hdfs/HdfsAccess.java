@@ -6,6 +6,7 @@ import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
 import io.nyala.storage.config.FileSystemConfig;
+import io.nyala.storage.cost.StorageCounters;
 import io.nyala.storage.filesystem.FileSystemKind;
 import io.nyala.storage.filesystem.KnownFileSystems;
 import io.nyala.storage.filesystem.PendingUploads;
@@ -254,7 +255,7 @@ public final class HdfsAccess {
 
   private FileSystem connect(Path path) throws IOException {
     if (userFileSystems == null || user.isEmpty()) {
-      return path.getFileSystem(hadoopConfiguration);
+      return StorageCounters.counted(path.getFileSystem(hadoopConfiguration));
     }
     if (!fileSystems.kindOf(path).isObjectStore()) {
       return userFileSystems.fileSystemFor(user, path);
@@ -269,7 +270,7 @@ public final class HdfsAccess {
               + "administrator can add the store to "
               + FileSystemConfig.SHARED_CREDENTIALS_KEY_NAME);
     }
-    return path.getFileSystem(hadoopConfiguration);
+    return StorageCounters.counted(path.getFileSystem(hadoopConfiguration));
   }
 
   /**

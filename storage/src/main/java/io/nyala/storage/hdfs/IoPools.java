@@ -24,7 +24,8 @@ public final class IoPools implements AutoCloseable {
   public IoPools(int threads, int maxThreadsPerHost) {
     this.maxThreadsPerHost = maxThreadsPerHost;
     this.threads =
-        Executors.newFixedThreadPool(threads, DaemonThreads.numberedFactory("storage-io-", 1));
+        Executors.newFixedThreadPool(
+            threads, CostMeter.chargingHandovers(DaemonThreads.numberedFactory("storage-io-", 1)));
   }
 
   /**

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.storage.cost.StorageCounters;
 import java.io.IOException;
 import java.net.URI;
 import java.security.PrivilegedExceptionAction;
@@ -150,7 +151,7 @@ final class UserFileSystems {
           identity.doAs(
               (PrivilegedExceptionAction<FileSystem>)
                   () -> FileSystem.get(uri, hadoopConfiguration));
-      return new UserFileSystem(fileSystem, identity);
+      return new UserFileSystem(StorageCounters.counted(fileSystem), identity);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the thread was interrupted while connecting to the file system", e);

@@ -34,6 +34,14 @@ public interface MessageHandler {
   }
 
   /**
+   * Runs the encryption of the reply to a connection's latest message, on the calling thread. A
+   * handler can override this method to measure that work.
+   */
+  default void encryptReply(Peer peer, Runnable encryption) {
+    encryption.run();
+  }
+
+  /**
    * Answers the first message of a connection that exceeds the port's connection limit. The server
    * then closes the connection, and does not call {@link #onClosed}.
    *

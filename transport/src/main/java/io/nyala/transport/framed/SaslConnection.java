@@ -357,7 +357,8 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
         .whenComplete(
             (answer, failure) -> {
               if (failure == null) {
-                wrapAndSendAnswer(channel, current, answer);
+                handler.encryptReply(
+                    currentPeer, () -> wrapAndSendAnswer(channel, current, answer));
               } else {
                 closeAfterError(channel, failure);
               }

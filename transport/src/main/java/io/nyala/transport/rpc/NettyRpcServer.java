@@ -17,6 +17,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.rpc.RpcCaller;
 import io.nyala.spi.rpc.RpcChannel;
 import io.nyala.spi.rpc.RpcHandler;
@@ -221,7 +222,8 @@ public final class NettyRpcServer implements AutoCloseable {
   }
 
   static ThreadPoolExecutor createPool(String name, int threads, int maxQueuedTasks) {
-    return ThreadPool.of(threads, maxQueuedTasks, new DefaultThreadFactory(name, true));
+    return ThreadPool.of(
+        threads, maxQueuedTasks, CostMeter.chargingHandovers(new DefaultThreadFactory(name, true)));
   }
 
   /** Closes the port and all connections. */

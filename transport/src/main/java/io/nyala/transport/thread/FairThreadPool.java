@@ -1,6 +1,7 @@
 package io.nyala.transport.thread;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.workload.Claimant;
 import io.nyala.spi.workload.FairSlotQueue;
 import io.nyala.spi.workload.QueuePlace;
@@ -103,7 +104,8 @@ public final class FairThreadPool {
 
   public FairThreadPool(SlotLimits limits, ThreadFactory factory) {
     this.queue = new FairSlotQueue<>(limits);
-    this.threads = ThreadPool.of(limits.total(), Integer.MAX_VALUE, factory);
+    this.threads =
+        ThreadPool.of(limits.total(), Integer.MAX_VALUE, CostMeter.chargingHandovers(factory));
   }
 
   /**

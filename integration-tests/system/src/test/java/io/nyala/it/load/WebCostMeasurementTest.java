@@ -64,10 +64,11 @@ final class WebCostMeasurementTest {
               .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
               .sum();
       System.out.printf(
-          "%d polls, %d queries: %.1f ms of CPU per poll; the coordinator used %d ms in all%n",
+          "%d polls, %d queries: %.1f ms of CPU per poll; %.2f %% of the coordinator's %d ms%n",
           POLLS,
           IntStream.of(sessions.takeCounts()).sum(),
           webNanos / 1e6 / POLLS,
+          100.0 * webNanos / process.toNanos(),
           process.toMillis());
       assertThat(sessions.failures).isEmpty();
     }

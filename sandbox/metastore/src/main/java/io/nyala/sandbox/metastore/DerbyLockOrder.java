@@ -17,7 +17,8 @@ import org.apache.hadoop.hive.metastore.api.MetaException;
  * writers would hang as soon as one writer waits for another.
  *
  * <p>This handler takes the in-memory lock before each call that would lock rows first. Commits and
- * these calls then acquire the locks in the same order.
+ * these calls then acquire the locks in the same order. Every call of a client passes this handler,
+ * so it also feeds the {@link ClientCallCounter}.
  */
 public final class DerbyLockOrder extends RetryingHMSHandler {
   /**
@@ -33,6 +34,7 @@ public final class DerbyLockOrder extends RetryingHMSHandler {
 
   @Override
   public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    ClientCallCounter.INSTANCE.count(method);
     if (!ROW_LOCKING_CALLS.contains(method.getName())) {
       return super.invoke(proxy, method, arguments);
     }

@@ -110,6 +110,7 @@ public final class MetastoreMain {
   private static void prepareDerby(Configuration conf) throws Exception {
     MetastoreConf.setVar(conf, ConfVars.HMS_HANDLER_PROXY_CLASS, DerbyLockOrder.class.getName());
     MetastoreConf.setVar(conf, ConfVars.RAW_STORE_IMPL, DerbyObjectStore.class.getName());
+    ClientCallCounter.INSTANCE.publish();
     String url = MetastoreConf.getVar(conf, ConfVars.CONNECT_URL_KEY);
     Path database =
         Path.of(

@@ -1,0 +1,97 @@
+package io.nyala.benchmarks.neighbour;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nyala.benchmarks.neighbour.NeighbourLoad.Period;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Starts and controls the process of {@link NeighbourClientMain}. That process stands in for the
+ * machines of other users. It therefore shares no heap with the victim's client, and can be given
+ * the lowest priority. Needs Linux with {@code setsid} and {@code chrt} of util-linux.
+ */
+final class NeighbourProcess implements AutoCloseable {
+  private final Process process;
+  private final Writer commands;
+  private final BufferedReader answers;
+
+  /** Starts the process, and waits until it has opened its sessions. */
+  NeighbourProcess(Path sandboxDirectory, Path answerDirectory) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add("setsid");
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.addAll(
+        List.of(
+            "-cp",
+            System.getProperty("java.class.path"),
+            NeighbourClientMain.class.getName(),
+            sandboxDirectory.toString(),
+            answerDirectory.toString()));
+    process = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
+    commands = process.outputWriter(UTF_8);
+    answers = process.inputReader(UTF_8);
+    String unused = readAnswer();
+  }
+
+  long processId() {
+    return process.pid();
+  }
+
+  /** Lets the process use only the processor time that no other process wants. */
+  void lowerPriority() throws IOException, InterruptedException {
+    String id = Long.toString(process.pid());
+    // With autogroups, Linux first divides the processors among sessions. The priority of a thread
+    // counts only within its session; see "The autogroup feature" in sched(7).
+    Path autogroup = Path.of("/proc", id, "autogroup");
+    if (Files.exists(autogroup)) {
+      Files.writeString(autogroup, "19");
+    }
+    if (new ProcessBuilder("chrt", "--idle", "--all-tasks", "--pid", "0", id)
+            .inheritIO()
+            .start()
+            .waitFor()
+        != 0) {
+      throw new IOException(
+          "chrt cannot lower the priority of process " + id + "; see its message above");
+    }
+  }
+
+  void start(Neighbour neighbour) throws IOException {
+    send(neighbour.name());
+  }
+
+  /** Stops the load, and returns how many units of work it has completed within a period. */
+  double stop(Period period) throws IOException {
+    send(period.beginNanos() + " " + period.endNanos());
+    return Double.parseDouble(readAnswer());
+  }
+
+  private void send(String line) throws IOException {
+    commands.write(line + "\n");
+    commands.flush();
+  }
+
+  private String readAnswer() throws IOException {
+    String line = answers.readLine();
+    if (line == null) {
+      throw new IOException("The clients of the neighbour have failed; see their error above");
+    }
+    return line;
+  }
+
+  /** Lets the process close its sessions and end. */
+  @Override
+  public void close() throws IOException {
+    commands.close();
+    process.onExit().join();
+  }
+}
