@@ -27,6 +27,9 @@ public final class HistoryTables {
   private static final Column DAY =
       column("day", "date", "day on which the statement was stored, in UTC; today if unfinished");
 
+  public static final String QUERY_TABLE = "queries";
+  public static final String OPERATOR_TABLE = "query_operators";
+
   public static final List<Column> QUERY_COLUMNS =
       List.of(
           column("query_id", "string", "id of the query, as in sys.audit, logs and lineage"),
@@ -141,13 +144,13 @@ public final class HistoryTables {
   private List<String> listDays() {
     HistorySnapshot snapshot = history.snapshot(false);
     Set<LocalDate> days = new TreeSet<>(snapshot.daysFrom(0));
-    days.add(HistorySegment.dayOf(history.now()));
+    days.add(HistorySegment.dayOf(history.recorder().now()));
     return days.stream().map(LocalDate::toString).toList();
   }
 
   private List<PartitionContent> partitionContents(Part part, List<String> days) {
     HistorySnapshot snapshot = history.snapshot(true);
-    LocalDate today = HistorySegment.dayOf(history.now());
+    LocalDate today = HistorySegment.dayOf(history.recorder().now());
     List<PartitionContent> contents = new ArrayList<>();
     for (String value : days) {
       LocalDate day = LocalDate.parse(value);

@@ -9,6 +9,7 @@ import io.nyala.server.profile.ProfileJson;
 import io.nyala.server.watch.QueryIds;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.UserIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -48,6 +49,7 @@ public final class HistoryView {
           .thenComparing(match -> match.query().key());
 
   private final QueryHistory history;
+  private final UserIdentity viewer;
   private final String user;
   private final boolean isAdministrator;
   private final StatementRecording redactionForOtherUsers;
@@ -55,22 +57,15 @@ public final class HistoryView {
   /** A statement that a search has found, with a function that loads its profile. */
   private record Match(QueryRecord query, Supplier<Optional<ProfileDocument>> profile) {}
 
-  /**
-   * @param redactionForOtherUsers how much of the text of other users' statements an administrator
-   *     sees
-   */
-  HistoryView(
-      QueryHistory history,
-      String user,
-      boolean isAdministrator,
-      StatementRecording redactionForOtherUsers) {
-    if (user.isEmpty() && !isAdministrator) {
+  HistoryView(QueryHistory history, UserIdentity viewer, boolean isAdministrator) {
+    if (viewer.user().isEmpty()) {
       throw new IllegalArgumentException("A view of the query history needs a user name");
     }
     this.history = history;
-    this.user = user;
+    this.viewer = viewer;
+    this.user = viewer.user();
     this.isAdministrator = isAdministrator;
-    this.redactionForOtherUsers = redactionForOtherUsers;
+    this.redactionForOtherUsers = history.textOfOthers();
   }
 
   public boolean isAdministrator() {
@@ -208,8 +203,12 @@ public final class HistoryView {
   /**
    * Returns the profile of the statement that {@link #find} returns. The profile of an unfinished
    * statement is only available on the statement's own coordinator.
+   *
+   * @throws NyalaException ACCESS_DENIED if a policy restricts {@code sys.query_operators} for the
+   *     user
    */
   public Optional<ProfileDocument> profile(String queryId) {
+    history.requireUnrestrictedProfiles(viewer);
     return findLatest(queryId)
         .flatMap(
             match ->

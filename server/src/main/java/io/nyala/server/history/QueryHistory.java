@@ -3,19 +3,14 @@ package io.nyala.server.history;
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.StatementRecording;
-import io.nyala.server.profile.ProfileDocument;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.watch.StatementWatch;
 import io.nyala.server.watch.WatchedStatement;
-import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessContext;
-import io.nyala.spi.security.AccessControl;
-import io.nyala.spi.security.AccessRequest;
-import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.security.UserIdentity;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -25,9 +20,6 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 public final class QueryHistory {
-  private static final AccessRequest ADMINISTER_SERVICE =
-      new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
-
   private final Viewers viewers;
   private final QueryRecorder recorder;
   private final Optional<HistoryStorage> storage;
@@ -36,15 +28,10 @@ public final class QueryHistory {
    * The access rules of the history: who may see the statements of other users, how much of them,
    * and where such reads are audited.
    *
-   * @param administrators users who see all statements even without the privilege SERVICEADMIN
    * @param textOfOthers how much of the text of other users' statements an administrator sees
    * @param audit records that an administrator has opened the statement of another user
    */
-  public record Viewers(
-      AccessControl accessControl,
-      Set<String> administrators,
-      StatementRecording textOfOthers,
-      AuditLog audit) {}
+  public record Viewers(MonitoringAccess access, StatementRecording textOfOthers, AuditLog audit) {}
 
   /** The places in HDFS and ZooKeeper where all coordinators keep the history. */
   public record Stores(HistoryDirectory directory, SharedQueries shared, HistoryConfig config) {}
@@ -63,19 +50,6 @@ public final class QueryHistory {
   }
 
   /**
-   * Returns a history that keeps the recent statements of this coordinator in memory, and audits
-   * nothing.
-   */
-  public static QueryHistory inMemory(
-      AccessControl accessControl, Set<String> administrators, Clock clock) {
-    return new QueryHistory(
-        "local",
-        new Viewers(accessControl, administrators, StatementRecording.REDACTED, entry -> {}),
-        Optional.empty(),
-        clock);
-  }
-
-  /**
    * Adds a new statement to the query history, and returns the listener that receives the
    * statement's later events. Neither this method nor the listener blocks.
    */
@@ -84,27 +58,29 @@ public final class QueryHistory {
   }
 
   /**
-   * Adds a statement to the history without watching it, for tests. The given {@link QueryRecord}
-   * is never updated, so an unfinished statement stays unfinished.
+   * Returns the part of the history that a user may see.
+   *
+   * @throws io.nyala.spi.error.NyalaException ACCESS_DENIED if a policy restricts {@code
+   *     sys.queries} for the user
    */
-  public void add(QueryRecord query, Optional<ProfileDocument> profile) {
-    LocalQuery statement =
-        new LocalQuery.Complete(query.toBuilder().hasProfile(profile.isPresent()).build(), profile);
-    if (query.state().isEnded()) {
-      recorder.addEnded(statement, query.user(), query.statement().length(), profile.isPresent());
-    } else {
-      recorder.addUnfinished(statement);
-    }
+  public HistoryView viewFor(UserIdentity identity) {
+    requireUnrestrictedStatements(identity);
+    return new HistoryView(this, identity, viewers.access().isAdministrator(identity));
   }
 
-  /** Returns the part of the history that a user may see. */
-  public HistoryView viewFor(UserIdentity identity) {
-    boolean isAdministrator =
-        viewers.administrators().contains(identity.user())
-            || viewers
-                .accessControl()
-                .isAllowed(new AccessContext(identity, "", ""), ADMINISTER_SERVICE);
-    return new HistoryView(this, identity.user(), isAdministrator, viewers.textOfOthers());
+  /** Throws ACCESS_DENIED if a policy restricts {@code sys.queries} for a user. */
+  public void requireUnrestrictedStatements(UserIdentity identity) {
+    viewers
+        .access()
+        .requireUnrestricted(identity, HistoryTables.QUERY_TABLE, HistoryTables.QUERY_COLUMNS);
+  }
+
+  /** Throws ACCESS_DENIED if a policy restricts {@code sys.query_operators} for a user. */
+  public void requireUnrestrictedProfiles(UserIdentity identity) {
+    viewers
+        .access()
+        .requireUnrestricted(
+            identity, HistoryTables.OPERATOR_TABLE, HistoryTables.OPERATOR_COLUMNS);
   }
 
   /**
@@ -123,7 +99,7 @@ public final class QueryHistory {
     }
     AuditRecord entry =
         new AuditRecord(
-            now(),
+            recorder.now(),
             new AuditRecord.Requester(
                 identity.user(),
                 identity.principal(),
@@ -137,11 +113,6 @@ public final class QueryHistory {
             reader.statement(),
             1);
     viewers.audit().record(entry);
-  }
-
-  /** Returns the whole history without access checks, for tests. Never show it to a user. */
-  public HistoryView unrestricted() {
-    return new HistoryView(this, "", true, StatementRecording.FULL);
   }
 
   /**
@@ -176,7 +147,7 @@ public final class QueryHistory {
     return viewers.textOfOthers();
   }
 
-  long now() {
-    return recorder.now();
+  QueryRecorder recorder() {
+    return recorder;
   }
 }

@@ -8,6 +8,7 @@ import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.QueryJournal.QueryRecord;
 import io.nyala.server.statement.StatementSecrets;
+import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,14 +46,18 @@ final class StatusHandler extends Handler.Abstract {
   private final PrincipalMapping principalMapping;
   private final Set<String> administrators;
   private final OperationService operations;
+  private final QueryReadCheck queryReadCheck;
   private final Supplier<Map<String, Object>> statusSupplier;
   private final LoginAudit loginAudit;
+
+  private record Caller(AuthenticatedName name, String user, String address) {}
 
   StatusHandler(
       RequestAuthentication authentication,
       PrincipalMapping principalMapping,
       Set<String> administrators,
       OperationService operations,
+      QueryReadCheck queryReadCheck,
       Supplier<Map<String, Object>> statusSupplier,
       LoginAudit loginAudit) {
     this.loginAudit = loginAudit;
@@ -60,6 +65,7 @@ final class StatusHandler extends Handler.Abstract {
     this.principalMapping = principalMapping;
     this.administrators = Set.copyOf(administrators);
     this.operations = operations;
+    this.queryReadCheck = queryReadCheck;
     this.statusSupplier = statusSupplier;
   }
 
@@ -67,8 +73,8 @@ final class StatusHandler extends Handler.Abstract {
   public boolean handle(Request request, Response response, Callback callback) {
     response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
     response.getHeaders().put("X-Content-Type-Options", "nosniff");
-    Optional<String> user = authenticateUser(request, response);
-    if (user.isEmpty()) {
+    Optional<Caller> caller = authenticate(request, response);
+    if (caller.isEmpty()) {
       Object hint = request.getAttribute(RefusalHint.ATTRIBUTE);
       String message = RefusalHint.appendTo("Authentication required", hint);
       sendJson(response, callback, HttpStatus.UNAUTHORIZED_401, errorJson(message));
@@ -79,7 +85,15 @@ final class StatusHandler extends Handler.Abstract {
           HttpStatus.METHOD_NOT_ALLOWED_405,
           errorJson("Only GET is supported"));
     } else {
-      serve(user.get(), Request.getPathInContext(request), response, callback);
+      try {
+        serve(caller.get(), Request.getPathInContext(request), response, callback);
+      } catch (NyalaException e) {
+        int status =
+            e.code() == ErrorCode.ACCESS_DENIED
+                ? HttpStatus.FORBIDDEN_403
+                : HttpStatus.SERVICE_UNAVAILABLE_503;
+        sendJson(response, callback, status, errorJson(String.valueOf(e.getMessage())));
+      }
     }
     return true;
   }
@@ -90,11 +104,16 @@ final class StatusHandler extends Handler.Abstract {
 
   /** Returns the user of a request; empty if the request has no valid login. */
   Optional<String> authenticateUser(Request request, Response response) {
+    return authenticate(request, response).map(Caller::user);
+  }
+
+  private Optional<Caller> authenticate(Request request, Response response) {
     String address = Request.getRemoteAddr(request);
     Optional<AuthenticatedName> authenticatedName =
         authentication.authenticate(request, response, address);
     try {
-      return authenticatedName.map(authenticated -> principalMapping.userOf(authenticated.name()));
+      return authenticatedName.map(
+          name -> new Caller(name, principalMapping.userOf(name.name()), address));
     } catch (NyalaException e) {
       LOG.info("a login from {} was refused: {}", address, e.getMessage());
       loginAudit.recordRefused(address, String.valueOf(e.getMessage()));
@@ -102,7 +121,8 @@ final class StatusHandler extends Handler.Abstract {
     }
   }
 
-  private void serve(String user, String path, Response response, Callback callback) {
+  private void serve(Caller caller, String path, Response response, Callback callback) {
+    String user = caller.user();
     if (path.equals("/api/v1/status")) {
       Map<String, Object> visibleStatus = new LinkedHashMap<>(statusSupplier.get());
       if (!administrators.contains(user)) {
@@ -110,6 +130,7 @@ final class StatusHandler extends Handler.Abstract {
       }
       sendJson(response, callback, HttpStatus.OK_200, JsonText.of(visibleStatus));
     } else if (path.equals(QUERIES_PATH)) {
+      queryReadCheck.require(caller.name(), caller.address(), false);
       List<QueryRecord> queries =
           operations.queries().stream().filter(query -> maySee(user, query)).toList();
       int maxStatementLength = MAX_LISTED_SQL_CHARACTERS / Math.max(1, queries.size());
@@ -121,6 +142,7 @@ final class StatusHandler extends Handler.Abstract {
     } else if (path.startsWith(QUERIES_PATH + "/")) {
       String subPath = path.substring(QUERIES_PATH.length() + 1);
       boolean isProfileRequest = subPath.endsWith(PROFILE_SUFFIX);
+      queryReadCheck.require(caller.name(), caller.address(), isProfileRequest);
       String id =
           isProfileRequest
               ? subPath.substring(0, subPath.length() - PROFILE_SUFFIX.length())

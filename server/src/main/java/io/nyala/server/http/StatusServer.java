@@ -1,5 +1,6 @@
 package io.nyala.server.http;
 
+import io.nyala.engine.config.Pools;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.NegotiateScheme;
 import io.nyala.security.authentication.SessionCookie;
@@ -14,13 +15,11 @@ import io.nyala.transport.tls.ServerTls;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -94,6 +93,7 @@ public final class StatusServer implements AutoCloseable {
       SpnegoAcceptor acceptor,
       PrincipalMapping principalMapping,
       OperationService operations,
+      QueryReadCheck queryReadCheck,
       Supplier<Map<String, Object>> status,
       LoginAudit loginAudit)
       throws IOException {
@@ -101,11 +101,7 @@ public final class StatusServer implements AutoCloseable {
     int port = configuration.get(HttpKeys.PORT);
     Optional<ServerTls> tls =
         HttpPort.tlsSettings(configuration, "status", HttpKeys.PORT, HttpKeys.CLEARTEXT);
-    Set<String> administrators =
-        Arrays.stream(configuration.get(HttpKeys.ADMINISTRATORS).split(",", -1))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .collect(Collectors.toSet());
+    Set<String> administrators = Pools.from(configuration).administrators();
     QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 2);
     threads.setName("nyala-http");
     threads.setDaemon(true);
@@ -120,7 +116,13 @@ public final class StatusServer implements AutoCloseable {
             loginAudit::recordRefused);
     StatusHandler api =
         new StatusHandler(
-            authentication, principalMapping, administrators, operations, status, loginAudit);
+            authentication,
+            principalMapping,
+            administrators,
+            operations,
+            queryReadCheck,
+            status,
+            loginAudit);
     server.setHandler(
         new Handler.Sequence(
             new HealthHandler(),
@@ -163,11 +165,6 @@ public final class StatusServer implements AutoCloseable {
   /** Returns the Kerberos authentication of this port. */
   public RequestAuthentication authentication() {
     return authentication;
-  }
-
-  /** Returns whether {@link HttpKeys#ADMINISTRATORS} lists a user. */
-  public boolean isAdministrator(String user) {
-    return server.getDescendant(StatusHandler.class).isAdministrator(user);
   }
 
   /** Returns the bound port. */

@@ -6,6 +6,7 @@ import io.nyala.engine.cluster.zookeeper.PublishedServer;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperConnection;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperKeyValueStore;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.function.FunctionProcessConfig;
 import io.nyala.engine.function.FunctionProcessPool;
 import io.nyala.engine.memory.MemoryPool;
@@ -27,6 +28,7 @@ import io.nyala.security.ranger.PolicyEnforcement;
 import io.nyala.semantics.builtin.BuiltInFunctions;
 import io.nyala.semantics.function.FunctionDefinition;
 import io.nyala.semantics.function.FunctionRegistry;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.access.OwnerAwareAccess;
 import io.nyala.server.access.RemoteTableAccess;
 import io.nyala.server.cluster.CoordinatorDrain;
@@ -35,6 +37,7 @@ import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.function.UserFunctions;
 import io.nyala.server.history.QueryHistory;
+import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
 import io.nyala.server.ingest.IngestConfig;
 import io.nyala.server.ingest.RowIngest;
@@ -301,12 +304,14 @@ public final class Coordinator implements AutoCloseable {
     scheduling.addStatementsTo(statements);
     MonitoringServices monitoring =
         closeOnShutdown(new MonitoringServices(configuration, storage, execution, pools));
+    MonitoringAccess monitoringAccess =
+        new MonitoringAccess(accessControl, Pools.from(configuration).administrators());
     HistoryServices historyServices =
         closeOnShutdown(
             new HistoryServices(
                 configuration,
                 storage,
-                accessControl,
+                monitoringAccess,
                 policies.audit(),
                 cluster.sharedQueries(sharedStore)));
     historyServices.addTo(statements, execution);
@@ -398,18 +403,20 @@ public final class Coordinator implements AutoCloseable {
             CompactionConfig.from(configuration),
             bytes -> MemoryPool.root("compaction", bytes, "Give the coordinator more heap."));
     SystemCatalog.addTo(storage, policies, sessions, audit);
-    WebServices web = new WebServices(configuration, identities, policies.loginAudit());
+    WebServices web =
+        new WebServices(configuration, identities, policies.loginAudit(), monitoringAccess);
     web.addMainPages(cluster, storage, statements, operations, history);
     web.addConnectPage(ports.addresses(login, httpLogin, cluster.coordinatorNames()));
     new QueryProfileRoutes(history, Clock.systemUTC()).addTo(web.routes());
-    pools.publish(web.routes(), storage.catalog().metastore());
-    ledger.addRoutesTo(web.routes());
+    pools.publish(web.routes(), storage.catalog().metastore(), monitoringAccess);
+    ledger.addRoutesTo(web.routes(), monitoringAccess);
     web.serveOn(
         openStatusPort(
             login,
             httpLogin,
             policies,
             operations,
+            web.queryReadCheck(history),
             metrics,
             () ->
                 withQueueAndCacheFields(
@@ -616,6 +623,7 @@ public final class Coordinator implements AutoCloseable {
       KerberosLogin httpLogin,
       PolicyEnforcement policies,
       OperationService operations,
+      QueryReadCheck queryReadCheck,
       ServerMetrics metrics,
       Supplier<Map<String, Object>> status)
       throws IOException {
@@ -627,6 +635,7 @@ public final class Coordinator implements AutoCloseable {
                 PrincipalMapping.parse(
                     configuration.get(SecurityKeys.AUTH_TO_LOCAL), login.realm()),
                 operations,
+                queryReadCheck,
                 status,
                 policies.loginAudit()));
     server.serveMetrics(metrics);

@@ -1,9 +1,9 @@
 package io.nyala.server.launcher;
 
-import io.nyala.engine.config.Pools;
 import io.nyala.planner.Planner;
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.StatementRecording;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.history.HistoryConfig;
 import io.nyala.server.history.HistoryDirectory;
 import io.nyala.server.history.HistoryThreads;
@@ -14,7 +14,6 @@ import io.nyala.server.replay.ReplayStatement;
 import io.nyala.server.system.ActivityTables;
 import io.nyala.server.system.ExecutorTable;
 import io.nyala.spi.config.SiteConfiguration;
-import io.nyala.spi.security.AccessControl;
 import io.nyala.storage.CoordinatorStorage;
 import java.io.IOException;
 import java.time.Clock;
@@ -34,7 +33,7 @@ final class HistoryServices implements AutoCloseable {
   HistoryServices(
       SiteConfiguration configuration,
       CoordinatorStorage storage,
-      AccessControl accessControl,
+      MonitoringAccess access,
       AuditLog audit,
       SharedQueries shared)
       throws IOException {
@@ -42,11 +41,7 @@ final class HistoryServices implements AutoCloseable {
     this.history =
         new QueryHistory(
             CoordinatorName.of(configuration),
-            new QueryHistory.Viewers(
-                accessControl,
-                Pools.from(configuration).administrators(),
-                StatementRecording.from(configuration),
-                audit),
+            new QueryHistory.Viewers(access, StatementRecording.from(configuration), audit),
             reserveDirectory(configuration, storage)
                 .map(
                     directory ->

@@ -1,5 +1,6 @@
 package io.nyala.server.launcher;
 
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.ledger.CostLedger;
 import io.nyala.server.ledger.CostRoutes;
@@ -54,8 +55,8 @@ final class LedgerServices implements AutoCloseable {
     return costs;
   }
 
-  void addRoutesTo(WebRoutes routes) {
-    new CostRoutes(ledger).addTo(routes);
+  void addRoutesTo(WebRoutes routes, MonitoringAccess access) {
+    new CostRoutes(ledger, access).addTo(routes);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperRecords;
 import io.nyala.engine.cluster.zookeeper.ZooKeeperSharedQueue;
 import io.nyala.engine.config.Pools;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.query.execution.PoolLimitedRunner;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.system.ActivityTables;
@@ -134,15 +135,15 @@ final class PoolServices implements AutoCloseable {
   }
 
   /** Adds the REST routes and the table {@code sys.pools}. */
-  void publish(WebRoutes routes, MetastoreCatalog metastore) {
-    new PoolRoutes(store, report, audit, this::poolFileError).addTo(routes);
-    if (!new ActivityTables(metastore).isNameFree("pools")) {
+  void publish(WebRoutes routes, MetastoreCatalog metastore, MonitoringAccess access) {
+    new PoolRoutes(store, report, access, audit, this::poolFileError).addTo(routes);
+    if (!new ActivityTables(metastore).isNameFree(PoolReport.TABLE_NAME)) {
       return;
     }
     metastore
         .systemTables()
         .add(
-            "pools",
+            PoolReport.TABLE_NAME,
             "Resource pools with their limits and their running and waiting queries",
             PoolReport.TABLE_COLUMNS,
             new Rows.InMemory(report::tableRows));

@@ -6,9 +6,11 @@ import io.nyala.security.authentication.HttpScheme;
 import io.nyala.security.authentication.LdapDirectory;
 import io.nyala.security.authentication.LdapKeys;
 import io.nyala.security.kerberos.IdentityResolver;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.http.HttpKeys;
+import io.nyala.server.http.QueryReadCheck;
 import io.nyala.server.http.StatusServer;
 import io.nyala.server.operation.OperationService;
 import io.nyala.server.query.QueryDriver;
@@ -25,6 +27,7 @@ import io.nyala.server.web.route.TableRoutes;
 import io.nyala.server.web.route.WebStatements;
 import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.spi.process.SteadyClock;
+import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.CoordinatorStorage;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,12 +38,18 @@ final class WebServices {
   private final SiteConfiguration configuration;
   private final IdentityResolver identities;
   private final LoginAudit loginAudit;
+  private final MonitoringAccess access;
   private final WebRoutes routes = new WebRoutes();
 
-  WebServices(SiteConfiguration configuration, IdentityResolver identities, LoginAudit loginAudit) {
+  WebServices(
+      SiteConfiguration configuration,
+      IdentityResolver identities,
+      LoginAudit loginAudit,
+      MonitoringAccess access) {
     this.configuration = configuration;
     this.identities = identities;
     this.loginAudit = loginAudit;
+    this.access = access;
   }
 
   /** Returns the registry to which the coordinator's components add their HTTP routes. */
@@ -57,10 +66,7 @@ final class WebServices {
       QueryHistory history) {
     Clock clock = Clock.systemUTC();
     WebStatements statements = new WebStatements(operations, driver, clock);
-    new ClusterRoutes(
-            cluster.sourcesForOverview(storage),
-            identity -> history.viewFor(identity).isAdministrator(),
-            SteadyClock.create())
+    new ClusterRoutes(cluster.sourcesForOverview(storage), access, SteadyClock.create())
         .addTo(routes);
     new QueryListRoutes(history, statements, clock).addTo(routes);
     new TableRoutes(driver, new VisibleTables(storage), statements, history, clock).addTo(routes);
@@ -71,6 +77,17 @@ final class WebServices {
     new ConnectRoutes(addresses, DriverJar.ofInstallation()).addTo(routes);
   }
 
+  /** Returns the check that applies the policies on the query history to the status API. */
+  QueryReadCheck queryReadCheck(QueryHistory history) {
+    return (user, address, readsProfile) -> {
+      UserIdentity identity = identities.identify(user, address);
+      history.requireUnrestrictedStatements(identity);
+      if (readsProfile) {
+        history.requireUnrestrictedProfiles(identity);
+      }
+    };
+  }
+
   /** Begins to serve the web interface on the port of a running server. */
   void serveOn(StatusServer server) {
     BrowserLogins logins =
@@ -79,7 +96,7 @@ final class WebServices {
                 server.authentication(), ldapPasswordScheme(server), identities, loginAudit),
             Duration.ofMillis(configuration.get(HttpKeys.LOGIN_LIFETIME)),
             Clock.systemUTC());
-    server.serveWebInterface(new WebHandler(routes, logins, server::isAdministrator));
+    server.serveWebInterface(new WebHandler(routes, logins, access::isAdministrator));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.nyala.server.ledger;
 
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.LedgerAmount;
 import io.nyala.server.cost.LedgerKey;
 import io.nyala.server.cost.LedgerKey.Category;
@@ -36,8 +37,10 @@ public final class CostRoutes {
       List<CostSum> categories, List<CostSum> pools, List<CostSum> users, List<CostSum> days) {}
 
   private final CostLedger ledger;
+  private final MonitoringAccess access;
 
-  public CostRoutes(CostLedger ledger) {
+  public CostRoutes(CostLedger ledger, MonitoringAccess access) {
+    this.access = access;
     this.ledger = ledger;
   }
 
@@ -46,6 +49,7 @@ public final class CostRoutes {
   }
 
   private CostSummary summarize(WebRequest request) {
+    access.requireUnrestricted(request.identity(), CostTable.NAME, CostTable.COLUMNS);
     long days = request.longParameter("days", DEFAULT_DAYS, 1, MAX_DAYS);
     LocalDate firstDay = ledger.today().minusDays(days - 1);
     Map<LedgerKey, LedgerAmount> rows = ledger.rowsSince(firstDay);

@@ -39,13 +39,13 @@ public final class ActivityTables {
   public void addHistory(QueryHistory history) {
     HistoryTables tables = new HistoryTables(history);
     addTable(
-        "queries",
+        HistoryTables.QUERY_TABLE,
         "Statements of all coordinators, both unfinished and ended",
         HistoryTables.QUERY_COLUMNS,
         tables.queryRows(),
         Optional.of(tables.queryRule()));
     addTable(
-        "query_operators",
+        HistoryTables.OPERATOR_TABLE,
         "Plan nodes of ended statements, with their measurements",
         HistoryTables.OPERATOR_COLUMNS,
         tables.operatorRows(),
@@ -55,7 +55,7 @@ public final class ActivityTables {
   /** Adds {@code sys.executors}. Reading it needs a policy on the database {@code sys}. */
   public void addExecutors(ExecutorTable executors) {
     addTable(
-        "executors",
+        ExecutorTable.NAME,
         "Executors of the cluster, with their current load",
         ExecutorTable.COLUMNS,
         new Rows.InMemory(() -> toJsonLines(executors.rows())),

@@ -25,7 +25,9 @@ import java.util.function.Supplier;
 public record ExecutorTable(
     Supplier<List<RegisteredExecutor>> executors,
     Function<ExecutorNode, CompletableFuture<ExecutorUsage>> usageRequest) {
-  static final List<Column> COLUMNS =
+  public static final String NAME = "executors";
+
+  public static final List<Column> COLUMNS =
       List.of(
           column("id", "string", "id of this run of the executor process"),
           column("host", "string", "host of the executor"),

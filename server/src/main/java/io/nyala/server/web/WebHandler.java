@@ -56,16 +56,17 @@ public final class WebHandler extends Handler.Abstract {
 
   private final WebRoutes routes;
   private final BrowserLogins logins;
-  private final Predicate<String> isAdministrator;
+  private final Predicate<UserIdentity> isAdministrator;
   private final StaticFiles files = new StaticFiles();
   private final ActiveRequests activeRequests = new ActiveRequests();
 
   /**
    * Creates the handler.
    *
-   * @param isAdministrator tells whether a user name is the name of an administrator
+   * @param isAdministrator tells whether a user is an administrator
    */
-  public WebHandler(WebRoutes routes, BrowserLogins logins, Predicate<String> isAdministrator) {
+  public WebHandler(
+      WebRoutes routes, BrowserLogins logins, Predicate<UserIdentity> isAdministrator) {
     this.routes = routes;
     this.logins = logins;
     this.isAdministrator = isAdministrator;
@@ -109,7 +110,7 @@ public final class WebHandler extends Handler.Abstract {
       };
     }
     UserIdentity identity = logins.authenticate(request, response);
-    boolean isAdministratorRequest = isAdministrator.test(identity.user());
+    boolean isAdministratorRequest = isAdministrator.test(identity);
     if (isGet(request) && path.equals(CURRENT_USER_PATH)) {
       return Map.of(
           "user", identity.user(),

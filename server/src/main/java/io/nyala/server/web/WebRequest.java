@@ -1,6 +1,5 @@
 package io.nyala.server.web;
 
-import io.nyala.server.http.HttpKeys;
 import io.nyala.spi.security.UserIdentity;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +7,7 @@ import java.util.Optional;
 /**
  * An authenticated HTTP request to a route of {@link WebRoutes}.
  *
- * @param isAdministrator whether {@link HttpKeys#ADMINISTRATORS} lists the user
+ * @param isAdministrator whether the user may see the queries, pools and costs of all users
  * @param pathParameters the decoded path segments, by their names in the route's pattern
  * @param parameters the first value of each parameter of the query string
  * @param body the request body as text; empty for GET
@@ -31,18 +30,6 @@ public record WebRequest(
 
   public String clientAddress() {
     return identity.clientAddress();
-  }
-
-  /** Throws an error with status 403 unless the user is an administrator. */
-  public void requireAdministrator() {
-    if (!isAdministrator) {
-      throw WebException.forbidden(
-          "User "
-              + user()
-              + " may not make this request. Only the users in "
-              + HttpKeys.ADMINISTRATORS.name()
-              + " may make it.");
-    }
   }
 
   /** Returns the path segment that the route's pattern calls {@code {name}}. */

@@ -12,6 +12,7 @@ const PAGES = new Map([
   ['compare', {module: './compare.js', menu: 'queries'}],
   ['tables', {module: './tables.js', menu: 'tables'}],
   ['table', {module: './table.js', menu: 'tables'}],
+  ['pools', {module: './pools.js', menu: 'pools'}],
   ['costs', {module: './costs.js', menu: 'costs'}],
   ['connect', {module: './connect.js', menu: 'connect'}],
 ]);

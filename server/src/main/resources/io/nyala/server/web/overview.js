@@ -1,7 +1,7 @@
 // The overview: counts of queries, unfinished queries, pools, executors, coordinators and HDFS.
 
 import {callApi} from './api.js';
-import {badge, element, meter, numeric, quiet, replaceContent, section, table} from './dom.js';
+import {badge, element, link, meter, numeric, quiet, replaceContent, section, table} from './dom.js';
 import {bytes, count} from './format.js';
 import {hdfsAlerts, hdfsSection} from './hdfs.js';
 import {STATE_FILTERS, queryTable} from './query-table.js';
@@ -44,7 +44,10 @@ function loadCells({usage, busyCores}) {
   ];
 }
 
-function executorSection({executors, showsUsage}) {
+function executorSection({executors, executorsHiddenBecause, showsUsage}) {
+  if (executorsHiddenBecause) {
+    return section('Executors', element('p', {class: 'notice bad'}, executorsHiddenBecause));
+  }
   const loadHead = ['Query memory', 'Busy cores', numeric('Queries'), numeric('Spilled')];
   const rows = executors.map(executor => [
     [executor.host, ' ', element('span', {class: 'quiet'}, executor.address)],
@@ -65,14 +68,14 @@ function coordinatorSection({coordinators}) {
 }
 
 function poolSection({pools}) {
-  const rows = pools.map(pool => [pool.name, count(pool.running), count(pool.queued)]);
+  const rows = pools.map(pool => [link(pool.name, 'pools'), count(pool.running), count(pool.queued)]);
   const head = ['Pool', numeric('Running'), numeric('Queued')];
   return section('Pools', table(head, rows, 'No pool is defined for you. Users without a pool get equal shares.'));
 }
 
 function alerts(cluster) {
   const hasUsableExecutor = cluster.executors.some(executor => !executor.unusedBecause && executor.state === 'active');
-  return [...hasUsableExecutor ? [] : ['No executor can take queries.'], ...hdfsAlerts(cluster.hdfs)]
+  return [...hasUsableExecutor || cluster.executorsHiddenBecause ? [] : ['No executor can take queries.'], ...hdfsAlerts(cluster.hdfs)]
       .map(text => element('p', {class: 'notice bad'}, text));
 }
 
@@ -98,7 +101,7 @@ export async function show(page) {
     const {showsUsage} = cluster.value;
     replaceContent(content,
         alerts(cluster.value),
-        render(counts, tiles),
+        counts.reason?.status !== 403 && render(counts, tiles), // The list below shows the same refusal.
         section(showsUsage ? 'Unfinished queries' : 'Your unfinished queries', render(unfinished, list => [
           queryTable(list, 'Nothing is running or queued.', update),
           list.hasMore && element('p', {}, element('a', {href: '#queries?state=unfinished'}, 'All unfinished queries')),

@@ -2,6 +2,7 @@ package io.nyala.server.history;
 
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.StatementRecording;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.takeover.SharedStore;
 import io.nyala.server.watch.QueryIds;
@@ -93,7 +94,8 @@ final class HistoryCluster {
         connection,
         new QueryHistory(
             name,
-            new QueryHistory.Viewers(policies, Set.of("hue"), recording, entry -> {}),
+            new QueryHistory.Viewers(
+                new MonitoringAccess(policies, Set.of("hue")), recording, entry -> {}),
             Optional.of(new QueryHistory.Stores(new HistoryDirectory(files, root), shared, config)),
             clock));
   }

@@ -140,7 +140,7 @@ final class HistoryViewTest {
               .tablesRead(List.of(i == 200 ? "db.rare" : "db.t" + random.nextInt(9)))
               .build();
       queries.add(query);
-      member.history.add(query, Optional.empty());
+      TestHistories.add(member.history, query, Optional.empty());
       member.storage().writeEnded();
     }
     member.storage().close();
@@ -161,7 +161,7 @@ final class HistoryViewTest {
   @Test
   void searchesAgreeWithAFullScanAndReadOnlyTheFilesThatTheyNeed() throws IOException {
     List<QueryRecord> all = storeRandomStatements();
-    HistoryView view = cluster.start("second").history.unrestricted();
+    HistoryView view = cluster.start("second").as(ADMIN);
     QuerySearch ten = QuerySearch.latest(10);
     long middle = all.get(150).startedAtMillis();
 

@@ -182,6 +182,7 @@ final class HostileRequestsTest {
             new SpnegoAcceptor(service),
             PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
             endpoint.operations,
+            (reader, address, readsProfile) -> {},
             () -> Map.of("name", "coordinator"),
             new LoginAudit(entry -> {}, Clock.systemUTC()))) {
       attack(

@@ -70,6 +70,7 @@ final class StatusServerTest {
         new SpnegoAcceptor(service),
         PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
         endpoint.operations,
+        (user, address, readsProfile) -> {},
         () -> status,
         new LoginAudit(entry -> {}, Clock.systemUTC()));
   }

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nyala.engine.cost.CostReport;
+import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.cost.CoordinatorCosts;
 import io.nyala.server.cost.LedgerKey.Category;
 import io.nyala.server.takeover.read.SharedFiles;
@@ -19,6 +21,8 @@ import io.nyala.spi.cost.Cost;
 import io.nyala.spi.cost.CostAccount;
 import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.SecurableObject.ServiceObject;
 import io.nyala.spi.session.CancellationToken;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -247,7 +252,10 @@ class CostLedgerTest {
     meter.addRemote(Cost.ofCalls(10, 0));
     first.charge("bob", 100);
     first.save();
-    try (TestWebServer web = new TestWebServer(new CostRoutes(second.ledger)::addTo)) {
+    TestAccessControl policies = new TestAccessControl();
+    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"));
+    try (TestWebServer web =
+        new TestWebServer(access, new CostRoutes(second.ledger, access)::addTo)) {
       JsonNode own = new JsonMapper().readTree(web.get("alice", "/api/ui/costs").body());
       assertThat(own.findValuesAsText("nameNodeCalls")).containsOnly("1");
       assertThat(own.findValuesAsText("name"))
@@ -256,6 +264,11 @@ class CostLedgerTest {
       assertThat(all.path("users").findValuesAsText("nameNodeCalls")).containsOnly("11", "100");
       assertThat(all.findValuesAsText("name")).contains("coordinator_overhead");
       assertThat(web.get("alice", "/api/ui/costs?days=x").statusCode()).isEqualTo(400);
+
+      policies.allow("bob", AccessAction.SERVICEADMIN, new ServiceObject().path());
+      assertThat(web.get("bob", "/api/ui/costs").body()).contains("alice");
+      policies.rowFilter("hue", "sys.costs", "user_name <> 'bob'");
+      assertThat(web.get("hue", "/api/ui/costs").statusCode()).isEqualTo(403);
     }
   }
 }

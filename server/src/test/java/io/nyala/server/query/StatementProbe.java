@@ -11,10 +11,11 @@ import io.nyala.planner.testing.PlannerFixture;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.planner.testing.TestCatalog;
 import io.nyala.semantics.builtin.BuiltInFunctions;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.AccessStatements;
 import io.nyala.server.ddl.CatalogStatements;
 import io.nyala.server.function.UserFunctions;
-import io.nyala.server.history.QueryHistory;
+import io.nyala.server.history.TestHistories;
 import io.nyala.server.operation.SessionWithSettings;
 import io.nyala.server.query.execution.QueryRunner;
 import io.nyala.server.replay.ReplayStatement;
@@ -170,7 +171,7 @@ final class StatementProbe implements AutoCloseable {
             Clock.systemUTC());
     ScheduleStatements.addTo(driver.statements(), schedules, entry -> {});
     new ReplayStatement(
-            QueryHistory.inMemory(policies, Set.of(), Clock.systemUTC()), planner, () -> 1)
+            TestHistories.inMemory(new MonitoringAccess(policies, Set.of())), planner, () -> 1)
         .addTo(driver.statements());
     FillStatement.addTo(driver, storage, Clock.systemUTC());
     return driver;

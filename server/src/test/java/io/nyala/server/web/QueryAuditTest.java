@@ -2,19 +2,18 @@ package io.nyala.server.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditLog;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryRecord;
+import io.nyala.server.history.TestHistories;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -24,10 +23,9 @@ final class QueryAuditTest {
 
   private static TestWebServer openWebServer(AuditLog audit) throws IOException {
     QueryHistory.Viewers viewers =
-        new QueryHistory.Viewers(
-            new TestAccessControl(), Set.of("hue"), StatementRecording.REDACTED, audit);
+        new QueryHistory.Viewers(TestWebServer.ACCESS, StatementRecording.REDACTED, audit);
     QueryHistory history = new QueryHistory("c1", viewers, Optional.empty(), Clock.systemUTC());
-    history.add(QueryRecord.builder("q1", "alice", 1_000).build(), Optional.empty());
+    TestHistories.add(history, QueryRecord.builder("q1", "alice", 1_000).build(), Optional.empty());
     return new TestWebServer(new QueryProfileRoutes(history, Clock.systemUTC())::addTo);
   }
 

@@ -3,11 +3,11 @@ package io.nyala.server.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.admin.Browser;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.history.StatementState;
+import io.nyala.server.history.TestHistories;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.server.profile.ProfileDocument.Advice;
 import io.nyala.server.profile.ProfileDocument.Node;
@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,12 +44,13 @@ final class QueryPageTest {
 
   @BeforeAll
   static void start() throws Exception {
-    history = QueryHistory.inMemory(new TestAccessControl(), Set.of("hue"), Clock.systemUTC());
+    history = TestHistories.inMemory(TestWebServer.ACCESS);
     ProfileDocument skewed = ProfileJson.read(ProfileJsonTest.storedProfile());
-    history.add(query("skewed", "alice").build(), Optional.of(skewed));
-    history.add(query("large", "alice").build(), Optional.of(largePlan()));
-    history.add(query("of-bob", "bob").build(), Optional.of(skewed));
-    history.add(
+    TestHistories.add(history, query("skewed", "alice").build(), Optional.of(skewed));
+    TestHistories.add(history, query("large", "alice").build(), Optional.of(largePlan()));
+    TestHistories.add(history, query("of-bob", "bob").build(), Optional.of(skewed));
+    TestHistories.add(
+        history,
         query("failed", "alice")
             .state(StatementState.FAILED)
             .errorCode("PARSE_ERROR")

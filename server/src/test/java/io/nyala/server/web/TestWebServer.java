@@ -1,6 +1,7 @@
 package io.nyala.server.web;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.LoginAudit;
 import io.nyala.security.authentication.HttpScheme;
@@ -8,6 +9,7 @@ import io.nyala.security.kerberos.KerberosLogin;
 import io.nyala.security.kerberos.PrincipalMapping;
 import io.nyala.security.kerberos.SpnegoAcceptor;
 import io.nyala.security.kerberos.SpnegoToken;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.http.StatusServer;
 import io.nyala.server.thrift.TestEndpoint;
 import io.nyala.server.web.BrowserLogins.LoginServices;
@@ -25,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -34,6 +37,10 @@ import java.util.function.Consumer;
  * users are alice, bob and hue. The user hue is the administrator.
  */
 public final class TestWebServer implements AutoCloseable {
+  /** Access rules without policies, in which hue is the listed administrator. */
+  public static final MonitoringAccess ACCESS =
+      new MonitoringAccess(new TestAccessControl(), Set.of("hue"));
+
   /** The audit records of accepted and refused logins. */
   final List<AuditRecord> loginRecords = new CopyOnWriteArrayList<>();
 
@@ -44,10 +51,25 @@ public final class TestWebServer implements AutoCloseable {
 
   /** Starts a server that accepts Kerberos and login links. */
   public TestWebServer(Consumer<WebRoutes> addRoutes) throws IOException {
-    this(addRoutes, Optional.empty(), Duration.ofHours(8), Clock.systemUTC());
+    this(ACCESS, addRoutes);
+  }
+
+  /** Starts a server whose administrators follow from the given rules. */
+  public TestWebServer(MonitoringAccess access, Consumer<WebRoutes> addRoutes) throws IOException {
+    this(access, addRoutes, Optional.empty(), Duration.ofHours(8), Clock.systemUTC());
   }
 
   TestWebServer(
+      Consumer<WebRoutes> addRoutes,
+      Optional<HttpScheme> passwords,
+      Duration loginLifetime,
+      InstantSource clock)
+      throws IOException {
+    this(ACCESS, addRoutes, passwords, loginLifetime, clock);
+  }
+
+  private TestWebServer(
+      MonitoringAccess access,
       Consumer<WebRoutes> addRoutes,
       Optional<HttpScheme> passwords,
       Duration loginLifetime,
@@ -64,6 +86,7 @@ public final class TestWebServer implements AutoCloseable {
             new SpnegoAcceptor(kerberosLogin("HTTP/localhost")),
             PrincipalMapping.parse("DEFAULT", "NYALA.TEST"),
             endpoint.operations,
+            (user, address, readsProfile) -> {},
             () -> Map.of("name", "coordinator"),
             audit);
     WebRoutes routes = new WebRoutes();
@@ -72,7 +95,7 @@ public final class TestWebServer implements AutoCloseable {
         new LoginServices(server.authentication(), passwords, TestEndpoint.identities(), audit);
     server.serveWebInterface(
         new WebHandler(
-            routes, new BrowserLogins(services, loginLifetime, clock), server::isAdministrator));
+            routes, new BrowserLogins(services, loginLifetime, clock), access::isAdministrator));
   }
 
   private KerberosLogin kerberosLogin(String user) {

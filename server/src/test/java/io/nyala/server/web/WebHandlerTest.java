@@ -48,7 +48,9 @@ final class WebHandlerTest {
     routes.put(
         "/api/v1/change",
         request -> {
-          request.requireAdministrator();
+          if (!request.isAdministrator()) {
+            throw WebException.forbidden("Only administrators may make this request.");
+          }
           changeCount.incrementAndGet();
           return request.body();
         });

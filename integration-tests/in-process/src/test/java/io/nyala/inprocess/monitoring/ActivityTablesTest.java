@@ -4,14 +4,15 @@ import static io.nyala.planner.testing.TestAccessControl.ADMIN;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.history.HistoryTables;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.history.QueryWait;
 import io.nyala.server.history.StatementState;
+import io.nyala.server.history.TestHistories;
 import io.nyala.spi.security.AccessAction;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -102,7 +103,8 @@ final class ActivityTablesTest {
 
   @Test
   void aQueuedStatementShowsWhyItWaits() {
-    server.history.add(
+    TestHistories.add(
+        server.history,
         QueryRecord.builder("waiting", "carl", 1_000)
             .state(StatementState.QUEUED)
             .waiting(Optional.of(new QueryWait("The pool is full.", 3, 5_000)))
@@ -115,8 +117,9 @@ final class ActivityTablesTest {
 
   @Test
   void aHistoryWithoutFilesIsATableToo() {
-    QueryHistory inMemory = QueryHistory.inMemory(server.policies, Set.of(), Clock.systemUTC());
-    inMemory.add(QueryRecord.builder("only", "ann", 1_000).build(), Optional.empty());
+    QueryHistory inMemory = TestHistories.inMemory(new MonitoringAccess(server.policies, Set.of()));
+    TestHistories.add(
+        inMemory, QueryRecord.builder("only", "ann", 1_000).build(), Optional.empty());
     server
         .server
         .storage()

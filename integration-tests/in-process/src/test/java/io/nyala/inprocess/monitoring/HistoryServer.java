@@ -8,6 +8,7 @@ import io.nyala.planner.Planner;
 import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
 import io.nyala.security.audit.StatementRecording;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.history.HistoryConfig;
 import io.nyala.server.history.HistoryDirectory;
 import io.nyala.server.history.HistoryThreads;
@@ -73,7 +74,8 @@ final class HistoryServer implements AutoCloseable {
     SharedStore store = new SharedStore(new InMemoryRecords().connect(), new byte[32], name);
     return new QueryHistory(
         name,
-        new QueryHistory.Viewers(policies, Set.of(), StatementRecording.REDACTED, audited::add),
+        new QueryHistory.Viewers(
+            new MonitoringAccess(policies, Set.of()), StatementRecording.REDACTED, audited::add),
         Optional.of(
             new QueryHistory.Stores(
                 new HistoryDirectory(server.storage().hdfs().fileSystem(root), root),
@@ -111,7 +113,7 @@ final class HistoryServer implements AutoCloseable {
   private boolean hasEnded(String queryId) {
     return recording
         .get()
-        .unrestricted()
+        .viewFor(identity(TestAccessControl.ADMIN))
         .find(queryId)
         .filter(q -> q.state().isEnded())
         .isPresent();

@@ -186,4 +186,15 @@ final class ReplayBundleTest {
         .extracting(entry -> entry.requester().user() + " " + entry.access().resource())
         .containsExactly(ADMIN + " " + queryId);
   }
+
+  @Test
+  void aPolicyOnTheHistoryTablesRefusesTheBundle() {
+    String filtered = server.record("fred", "select 1");
+    String masked = server.record("mia", "select 1");
+    server.policies.rowFilter("fred", "sys.queries", "state = 'FAILED'");
+    server.policies.mask("mia", "sys.query_operators", "operator", "NULL");
+
+    assertThat(ask("fred", filtered).error()).contains("A policy restricts", "sys.queries");
+    assertThat(ask("mia", masked).error()).contains("A policy restricts", "sys.query_operators");
+  }
 }

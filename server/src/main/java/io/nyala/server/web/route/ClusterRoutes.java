@@ -5,10 +5,13 @@ import io.nyala.engine.cluster.ProcessInfo;
 import io.nyala.engine.cluster.RegisteredCoordinator;
 import io.nyala.engine.cluster.RegisteredExecutor;
 import io.nyala.engine.profile.ExecutorUsage;
+import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.system.ExecutorTable;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
 import io.nyala.server.web.route.ExecutorLoads.ExecutorLoad;
 import io.nyala.server.web.route.OnDemandCache.AgedValue;
+import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.security.UserIdentity;
 import io.nyala.storage.health.HdfsState;
 import java.time.Duration;
@@ -19,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -70,14 +72,18 @@ public final class ClusterRoutes {
       Optional<String> unusedBecause,
       Optional<ExecutorLoad> load) {}
 
+  /**
+   * @param executorsHiddenBecause why {@code executors} is left empty; empty if it is complete
+   */
   private record ClusterAnswer(
       boolean showsUsage,
       List<CoordinatorRow> coordinators,
       List<ExecutorRow> executors,
+      Optional<String> executorsHiddenBecause,
       Optional<AgedValue<HdfsState>> hdfs) {}
 
   private final ClusterSources sources;
-  private final Predicate<UserIdentity> isAdministrator;
+  private final MonitoringAccess access;
   private final OnDemandCache<Map<String, ExecutorLoad>> cachedLoads;
   private final OnDemandCache<HdfsState> hdfs;
 
@@ -86,10 +92,9 @@ public final class ClusterRoutes {
    *
    * @param clock must not jump when the system time is set
    */
-  public ClusterRoutes(
-      ClusterSources sources, Predicate<UserIdentity> isAdministrator, InstantSource clock) {
+  public ClusterRoutes(ClusterSources sources, MonitoringAccess access, InstantSource clock) {
     this.sources = sources;
-    this.isAdministrator = isAdministrator;
+    this.access = access;
     ExecutorLoads loadReader = new ExecutorLoads(sources.usageOf(), clock);
     this.cachedLoads =
         new OnDemandCache<>(
@@ -112,7 +117,8 @@ public final class ClusterRoutes {
   }
 
   private ClusterAnswer describeCluster(WebRequest request) {
-    boolean showsUsage = isAdministrator.test(request.identity());
+    boolean showsUsage = request.isAdministrator();
+    Optional<String> executorsHiddenBecause = whyExecutorsAreHidden(request.identity());
     Map<String, ExecutorLoad> loadsById =
         showsUsage
             ? cachedLoads.get(MAX_WAIT_FOR_FRESH_FIGURES).map(AgedValue::value).orElse(Map.of())
@@ -123,11 +129,25 @@ public final class ClusterRoutes {
             .map(this::rowOf)
             .sorted(Comparator.comparing(CoordinatorRow::name))
             .toList(),
-        sources.executors().get().stream()
-            .map(executor -> rowOf(executor, loadsById))
-            .sorted(Comparator.comparing(ExecutorRow::rack).thenComparing(ExecutorRow::host))
-            .toList(),
+        executorsHiddenBecause.isPresent() ? List.of() : executorRows(loadsById),
+        executorsHiddenBecause,
         showsUsage ? hdfs.get(MAX_WAIT_FOR_FRESH_FIGURES) : Optional.empty());
+  }
+
+  private Optional<String> whyExecutorsAreHidden(UserIdentity user) {
+    try {
+      access.requireUnrestricted(user, ExecutorTable.NAME, ExecutorTable.COLUMNS);
+      return Optional.empty();
+    } catch (NyalaException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private List<ExecutorRow> executorRows(Map<String, ExecutorLoad> loadsById) {
+    return sources.executors().get().stream()
+        .map(executor -> rowOf(executor, loadsById))
+        .sorted(Comparator.comparing(ExecutorRow::rack).thenComparing(ExecutorRow::host))
+        .toList();
   }
 
   private CoordinatorRow rowOf(RegisteredCoordinator coordinator) {

@@ -26,6 +26,8 @@ import java.util.function.Supplier;
  */
 public record PoolReport(
     ActivePools pools, PoolQueues queues, Supplier<Map<String, PoolLoad>> coordinatorLoads) {
+  public static final String TABLE_NAME = "pools";
+
   public static final List<Column> TABLE_COLUMNS =
       List.of(
           column("name", "string", "name of the resource pool"),

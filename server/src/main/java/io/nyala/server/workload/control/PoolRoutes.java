@@ -2,6 +2,8 @@ package io.nyala.server.workload.control;
 
 import io.nyala.engine.cluster.StoreUnavailableException;
 import io.nyala.security.audit.AuditRecord.Requester;
+import io.nyala.server.access.MonitoringAccess;
+import io.nyala.server.http.HttpKeys;
 import io.nyala.server.web.WebException;
 import io.nyala.server.web.WebRequest;
 import io.nyala.server.web.WebRoutes;
@@ -17,13 +19,18 @@ import java.util.function.Supplier;
 
 /**
  * The REST routes for resource pools. Every user may see the limits and the load of the user's own
- * pools. Only administrators may replace the definitions. Reading the definitions is also
- * restricted to them, because the rules contain the names of users and groups.
+ * pools, and administrators see all pools. The definitions are configuration, so only the users in
+ * {@link HttpKeys#ADMINISTRATORS} may replace them. Reading the definitions is also restricted to
+ * these users, because the rules contain the names of users and groups.
  *
  * @param fileProblem returns why this coordinator has refused its pool file, if it has
  */
 public record PoolRoutes(
-    PoolStore store, PoolReport report, PoolAudit audit, Supplier<Optional<String>> fileProblem) {
+    PoolStore store,
+    PoolReport report,
+    MonitoringAccess access,
+    PoolAudit audit,
+    Supplier<Optional<String>> fileProblem) {
   private static final String DEFINITION_PATH = "/api/v1/pools/definition";
 
   public void addTo(WebRoutes routes) {
@@ -33,6 +40,7 @@ public record PoolRoutes(
   }
 
   private Map<String, Object> listPools(WebRequest request) {
+    access.requireUnrestricted(request.identity(), PoolReport.TABLE_NAME, PoolReport.TABLE_COLUMNS);
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("revision", store.current().revision());
     json.put("pools", report.toJson(request.identity(), request.isAdministrator()));
@@ -43,12 +51,12 @@ public record PoolRoutes(
   }
 
   private Map<String, Object> readDefinition(WebRequest request) {
-    requireAdministrator(request, "read");
+    requireListedUser(request, "read");
     return store.current().toJson();
   }
 
   private Map<String, Object> replaceDefinition(WebRequest request) {
-    requireAdministrator(request, "alter");
+    requireListedUser(request, "alter");
     PoolDocument document = PoolDocumentReader.read(request.body());
     OptionalLong expectedRevision =
         document.revision() == 0 ? OptionalLong.empty() : OptionalLong.of(document.revision());
@@ -69,11 +77,16 @@ public record PoolRoutes(
     return store.current().toJson();
   }
 
-  private void requireAdministrator(WebRequest request, String action) {
-    if (!request.isAdministrator()) {
+  private void requireListedUser(WebRequest request, String action) {
+    if (!access.listedAdministrators().contains(request.user())) {
       audit.recordDenial(requesterOf(request), action);
+      throw WebException.forbidden(
+          "User "
+              + request.user()
+              + " may not read or change the pool definition. Ask one of the users in "
+              + HttpKeys.ADMINISTRATORS.name()
+              + ".");
     }
-    request.requireAdministrator();
   }
 
   private static Requester requesterOf(WebRequest request) {

@@ -3,6 +3,7 @@ package io.nyala.server.web.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.admin.Browser;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,7 +28,7 @@ final class OverviewBrowserTest {
   @BeforeAll
   static void start() throws Exception {
     assumeTrue(Browser.program().isPresent(), "Chromium is not installed");
-    cluster = new SampleCluster();
+    cluster = new SampleCluster(new TestAccessControl().rowFilter("bob", "sys.executors", "false"));
     browser = new Browser(directory.resolve("profile"), Map.of());
     browser.open(cluster.web.loginUrl("alice"));
     browser.await("document.body.dataset.page === 'overview'");
@@ -112,6 +113,31 @@ final class OverviewBrowserTest {
     assertThat(browser.text())
         .contains("no answer", "n2:8020 active", "j2:8485 out of sync", "d2:9866 dead", "1,234");
     assertFitsWindows("overview");
+  }
+
+  @Test
+  void thePageOfPoolsShowsLoadLimitsAndWhoWaits() throws Exception {
+    showAs("hue", "#pools");
+    awaitText("2 GB granted");
+    awaitText("at most 50 % of the CPU time");
+    assertThat(browser.text())
+        .contains("2 of 2", "weight 4", "Run time: warn above 10s, cancel above 5m")
+        .contains("alice", "Pool reports is full.", "Place 2 in the queue");
+    assertFitsWindows("pools");
+
+    showAs("alice", "#pools");
+    assertThat(browser.text()).contains("reports", "Place 2").doesNotContain("batch", "granted");
+    showAs("bob", "#pools");
+    assertThat(browser.text()).contains("No pool is defined for you", "No query waits.");
+  }
+
+  @Test
+  void theOverviewSaysWhichPartAPolicyWithholds() throws Exception {
+    showAs("bob", "#overview");
+    assertThat(browser.text())
+        .contains("sys.executors", "c1:21050")
+        .doesNotContain("worker1", "No executor");
+    savePicture("restricted");
   }
 
   @Test

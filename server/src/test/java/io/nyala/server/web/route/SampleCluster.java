@@ -4,20 +4,35 @@ import io.nyala.engine.cluster.ExecutorNode;
 import io.nyala.engine.cluster.ProcessInfo;
 import io.nyala.engine.cluster.RegisteredCoordinator;
 import io.nyala.engine.cluster.RegisteredExecutor;
+import io.nyala.engine.config.Pools;
 import io.nyala.engine.profile.ExecutorUsage;
 import io.nyala.planner.testing.TestAccessControl;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.ddl.task.CatalogStatementFactory;
 import io.nyala.server.history.QueryHistory;
 import io.nyala.server.history.QueryRecord;
 import io.nyala.server.history.QueryWait;
 import io.nyala.server.history.StatementState;
+import io.nyala.server.history.TestHistories;
+import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.thrift.TestEndpoint;
+import io.nyala.server.web.QueryProfileRoutes;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.web.WebRoutes;
 import io.nyala.server.web.route.ClusterRoutes.ClusterSources;
+import io.nyala.server.workload.admission.InMemoryQueue;
+import io.nyala.server.workload.admission.PoolQueues;
+import io.nyala.server.workload.control.PoolAudit;
+import io.nyala.server.workload.control.PoolReport;
+import io.nyala.server.workload.control.PoolRoutes;
+import io.nyala.server.workload.control.PoolStore;
+import io.nyala.server.workload.pool.ActivePools;
+import io.nyala.server.workload.pool.PoolDocumentReader;
+import io.nyala.server.workload.pool.TestPools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.rpc.RpcAddress;
+import io.nyala.spi.workload.FairSlotQueue.PoolLoad;
 import io.nyala.storage.health.HdfsState;
 import io.nyala.storage.health.HdfsState.DataNodeState;
 import io.nyala.storage.health.HdfsState.FileSystemTotals;
@@ -51,15 +66,29 @@ final class SampleCluster implements AutoCloseable {
   final AtomicInteger hdfsReadCount = new AtomicInteger();
   final TestWebServer web;
 
+  private static final String POOLS =
+      TestPools.document(
+          """
+          {'name':'reports','weight':4,'limits':{'runningQueries':{'wait':2},'memory':{'wait':'8GB'},
+            'runTime':{'warn':'10s','cancel':'5m'},'partitions':{'refuse':1000}}},
+          {'name':'batch','maxCpuPercent':50,'nameNodeCallsPerSecond':1000}""",
+          "{'pool':'reports','users':['alice']},{'pool':'batch','users':['etl']}");
+
   private static final ProcessInfo PROCESS = new ProcessInfo("1.0", "1", "key", 0, false);
 
   private final TestEndpoint endpoint = new TestEndpoint();
-  private final QueryHistory history =
-      QueryHistory.inMemory(new TestAccessControl(), Set.of("hue"), Clock.systemUTC());
+  private final MonitoringAccess access;
+  private final QueryHistory history;
 
   SampleCluster() throws IOException {
+    this(new TestAccessControl());
+  }
+
+  SampleCluster(TestAccessControl policies) throws IOException {
+    access = new MonitoringAccess(policies, Set.of("hue"));
+    history = TestHistories.inMemory(access);
     addQueries(System.currentTimeMillis());
-    web = new TestWebServer(this::addRoutes);
+    web = new TestWebServer(access, this::addRoutes);
   }
 
   private void addQueries(long now) {
@@ -94,7 +123,7 @@ final class SampleCluster implements AutoCloseable {
   }
 
   private void add(QueryRecord.Builder query) {
-    history.add(query.build(), Optional.empty());
+    TestHistories.add(history, query.build(), Optional.empty());
   }
 
   private void addRoutes(WebRoutes routes) {
@@ -106,7 +135,7 @@ final class SampleCluster implements AutoCloseable {
                 () -> List.of(executor("worker1"), executor("silent")),
                 SampleCluster::usageOf,
                 this::readHdfs),
-            identity -> history.viewFor(identity).isAdministrator(),
+            access,
             Clock.systemUTC())
         .addTo(routes);
     WebStatements statements =
@@ -121,7 +150,25 @@ final class SampleCluster implements AutoCloseable {
             },
             Clock.systemUTC());
     new QueryListRoutes(history, statements, Clock.systemUTC()).addTo(routes);
-    routes.get("/api/v1/pools", request -> Map.of("pools", List.of()));
+    new QueryProfileRoutes(history, Clock.systemUTC()).addTo(routes);
+    addPoolRoutes(routes);
+  }
+
+  private void addPoolRoutes(WebRoutes routes) {
+    ActivePools pools = new ActivePools(Pools.ONE_PER_USER);
+    pools.replaceDefinitions(PoolDocumentReader.read(POOLS).definitions());
+    PoolQueues queues = PoolQueues.open(new InMemoryQueue(), pools);
+    for (int i = 0; i < 4; i++) {
+      var unused = queues.enter("reports", 1L << 30);
+    }
+    PoolAudit audit = new PoolAudit(entry -> {}, Clock.systemUTC());
+    new PoolRoutes(
+            new PoolStore(new InMemoryRecords().connect(), pools, audit),
+            new PoolReport(pools, queues, () -> Map.of("batch", new PoolLoad(1, 0))),
+            access,
+            audit,
+            Optional::empty)
+        .addTo(routes);
   }
 
   private static RegisteredExecutor executor(String host) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.engine.config.Pools;
+import io.nyala.planner.testing.TestAccessControl;
 import io.nyala.security.audit.AuditRecord;
+import io.nyala.server.access.MonitoringAccess;
 import io.nyala.server.takeover.InMemoryRecords;
 import io.nyala.server.web.TestWebServer;
 import io.nyala.server.workload.admission.InMemoryQueue;
@@ -15,6 +17,8 @@ import io.nyala.server.workload.pool.ResourcePool;
 import io.nyala.server.workload.pool.TestPools;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
+import io.nyala.spi.security.AccessAction;
+import io.nyala.spi.security.SecurableObject.ServiceObject;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -25,6 +29,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +45,7 @@ final class PoolControlTest {
 
   @TempDir private Path directory;
   private final List<AuditRecord> audited = new CopyOnWriteArrayList<>();
+  private final TestAccessControl policies = new TestAccessControl();
   private volatile boolean isAuditDown;
   private final PoolAudit audit = new PoolAudit(this::record, InstantSource.fixed(NOW));
   private final InMemoryRecords zooKeeper = new InMemoryRecords();
@@ -57,8 +63,10 @@ final class PoolControlTest {
   }
 
   private TestWebServer openWebServer() throws IOException {
+    MonitoringAccess access = new MonitoringAccess(policies, Set.of("hue"));
     return new TestWebServer(
-        new PoolRoutes(store, report, audit, () -> Optional.of("wrong file"))::addTo);
+        access,
+        new PoolRoutes(store, report, access, audit, () -> Optional.of("wrong file"))::addTo);
   }
 
   private List<String> poolsOfAnotherCoordinator() {
@@ -93,6 +101,17 @@ final class PoolControlTest {
           .doesNotContain("secret", "colleague", "memoryBytes", "wrong file");
       assertThat(web.get("hue", "/api/v1/pools").body())
           .contains("mine", "secret", "memoryBytes", "wrong file");
+    }
+  }
+
+  @Test
+  void serviceAdminSeesAllPoolsButNotTheDefinition() throws Exception {
+    policies.allow("alice", AccessAction.SERVICEADMIN, new ServiceObject().path());
+    try (TestWebServer web = openWebServer()) {
+      assertThat(web.send("hue", "PUT", DEFINITION, TWO_POOLS).statusCode()).isEqualTo(200);
+      assertThat(web.get("alice", "/api/v1/pools").body()).contains("secret", "memoryBytes");
+      assertThat(web.get("alice", DEFINITION).statusCode()).isEqualTo(403);
+      assertThat(web.send("alice", "PUT", DEFINITION, TWO_POOLS).statusCode()).isEqualTo(403);
     }
   }
 
