@@ -47,7 +47,7 @@ function poolTable(pools) {
     runningCell(pool),
     element('span', {class: pool.queued > 0 ? 'warn' : null}, count(pool.queued)),
     shareCell(pool, largestWeight),
-    limitLines(pool.limits),
+    [limitLines(pool.limits), pool.countHiddenData && quiet('The limits count data that policies hide.')],
   ]), 'No pool is defined for you. Users without a pool get equal shares.');
 }
 

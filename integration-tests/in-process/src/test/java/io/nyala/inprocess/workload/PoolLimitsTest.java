@@ -50,6 +50,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class PoolLimitsTest {
   private static final String ADMIN = TestAccessControl.ADMIN;
   private static final int STATEMENT_THREADS = 2;
+  private static final List<String> SCAN_LIMITS =
+      List.of(
+          "'partitions':{'refuse':0}",
+          "'bytesScanned':{'refuse':'0B'}",
+          "'bytesScanned':{'cancel':'0B'}");
   private static final ActivePools POOLS = new ActivePools(Pools.ONE_PER_USER);
   private static final InMemoryQueue SHARED_QUEUE = new InMemoryQueue();
   private static final PoolQueues QUEUES = PoolQueues.open(SHARED_QUEUE, POOLS);
@@ -67,7 +72,8 @@ final class PoolLimitsTest {
     TestAccessControl policies =
         new TestAccessControl()
             .allow("ann", "default/days")
-            .rowFilter("ann", "default.days", "k = 1");
+            .rowFilter("ann", "default.days", "k = 1")
+            .allow("ann", "default/open");
     runner = new PoolLimitedRunner(server.runner(), POOLS, QUEUES);
     driver = server.driver(policies, runner);
     OperationLimits limits =
@@ -83,6 +89,7 @@ final class PoolLimitsTest {
     succeed(ADMIN, "create table days (k int) partitioned by (d int)");
     succeed(ADMIN, "insert into days values (1, 1), (2, 2), (3, 3)");
     succeed(ADMIN, "create table copies (k int)");
+    succeed(ADMIN, "create table open as select 1 k");
   }
 
   @AfterEach
@@ -107,6 +114,12 @@ final class PoolLimitsTest {
 
   private static void limit(String limits) {
     POOLS.replaceDefinitions(TestPools.teamWithLimits(limits));
+  }
+
+  private static void limitHiddenData(String limits) {
+    POOLS.replaceDefinitions(
+        TestPools.definitions(
+            "{'name':'team','countHiddenData':true,'limits':{" + limits + "}}", "{'pool':'team'}"));
   }
 
   private static Operation submit(String user, String sql, String... settings) {
@@ -161,16 +174,24 @@ final class PoolLimitsTest {
   }
 
   @Test
-  void aUserWithARowFilterLearnsNoAmountsFromWarningsOrErrors() {
-    limit("'partitions':{'warn':1},'bytesScanned':{'warn':'0B'}");
+  void dataThatARowFilterHidesDecidesNoRefusal() {
+    for (String limits : SCAN_LIMITS) {
+      limit(limits);
+      // Partition 2 has only hidden rows, and partition 9 does not exist.
+      succeed("ann", "select k from days where d = 2");
+      succeed("ann", "select k from days where d = 9");
+      fail(ErrorCode.POOL_LIMIT, ADMIN, "select k from days where d = 2");
+      fail(ErrorCode.POOL_LIMIT, "ann", "select k from days union all select k from open");
+    }
+  }
+
+  @Test
+  void aPoolThatCountsHiddenDataRevealsNoAmountsInWarningsOrErrors() {
+    limitHiddenData("'partitions':{'warn':1},'bytesScanned':{'warn':'0B'}");
     assertThat(warningsInLog(succeed(ADMIN, "select k from days"))).hasSize(2);
     assertThat(warningsInLog(succeed("ann", "select k from days"))).isEmpty();
-    for (String limits :
-        List.of(
-            "'partitions':{'refuse':0}",
-            "'bytesScanned':{'refuse':'0B'}",
-            "'bytesScanned':{'cancel':'0B'}")) {
-      limit(limits);
+    for (String limits : SCAN_LIMITS) {
+      limitHiddenData(limits);
       assertThat(fail(ErrorCode.POOL_LIMIT, "ann", "select k from days"))
           .doesNotContainPattern("[1-9]");
     }

@@ -1,8 +1,9 @@
 package io.nyala.server.query.execution;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.nyala.engine.coordinator.QueryExecution;
 import io.nyala.planner.fragment.NodeDetail;
-import io.nyala.server.profile.ProfiledPlan;
 import io.nyala.server.statement.ExecutionListener;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.workload.StatementWorkload;
@@ -25,6 +26,7 @@ import io.nyala.spi.session.CancellationToken;
 import io.nyala.spi.session.QueryConstants;
 import io.nyala.spi.source.Split;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -121,16 +123,18 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
       this.splits = splits;
       this.options = options;
       this.workload = workload;
-      this.checks = new QueryLimitChecks(workload, !options.hiddenNodes().isEmpty());
+      this.checks = new QueryLimitChecks(workload, options.hiddenNodes());
     }
 
     @SuppressWarnings("try") // the try block does not refer to its resource "ticket"
     RunReport admitAndRun(
         ResultConsumer consumer, ExecutionListener listener, CancellationToken cancellation) {
       ResourcePool pool = workload.pool();
-      long fileBytes =
-          splits.values().stream().flatMap(List::stream).mapToLong(Split::length).sum();
-      checks.checkBeforeStart(partitionCount(), fileBytes);
+      Map<Integer, Long> bytesByScan = new HashMap<>();
+      splits.forEach(
+          (node, ofScan) -> bytesByScan.put(node, ofScan.stream().mapToLong(Split::length).sum()));
+      checks.checkBeforeStart(partitionsByScan(), bytesByScan);
+      long fileBytes = bytesByScan.values().stream().mapToLong(Long::longValue).sum();
       MemoryGrant maximum = MemoryGrant.maximum(pool, options.memoryLimitBytes());
       if (!pool.usesSharedQueue() || computesOnlyConstants()) {
         return runWithMemoryGrant(maximum, consumer, listener, cancellation);
@@ -146,11 +150,10 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
       }
     }
 
-    private long partitionCount() {
+    private Map<Integer, Long> partitionsByScan() {
       return options.profiledPlan().stream()
-          .flatMap(profiled -> profiled.scannedFiles().values().stream())
-          .mapToLong(ProfiledPlan.ScannedFiles::partitions)
-          .sum();
+          .flatMap(profiled -> profiled.scannedFiles().entrySet().stream())
+          .collect(toMap(Map.Entry::getKey, scan -> (long) scan.getValue().partitions()));
     }
 
     /**

@@ -7,8 +7,10 @@ import static io.nyala.server.workload.pool.PoolLimit.BYTES_SCANNED;
 import static io.nyala.server.workload.pool.PoolLimit.PARTITIONS;
 import static io.nyala.server.workload.pool.PoolLimit.ROWS_RETURNED;
 import static io.nyala.server.workload.pool.PoolLimit.SPILL;
+import static java.util.stream.Collectors.toMap;
 
 import io.nyala.engine.profile.Counter;
+import io.nyala.engine.profile.OperatorProfile;
 import io.nyala.engine.profile.QueryProfile;
 import io.nyala.server.statement.ResultConsumer;
 import io.nyala.server.workload.StatementWorkload;
@@ -18,14 +20,19 @@ import io.nyala.server.workload.pool.ResourcePool;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.vector.VectorBatch;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks one query against four limits of its resource pool: partitions, scanned bytes, spilled
  * bytes and returned rows. Each method throws POOL_LIMIT if the query must not continue.
  *
- * <p>Messages name the limit, but never the amount that the query has reached. If access policies
- * hide data from the user, the amount would reveal the size of that data. For the same reason, such
- * a query gets no warnings about the data that it reads or spills. Thread-safe.
+ * <p>The limits leave out the plan nodes that access policies hide from the user, as the query's
+ * profile does. Otherwise a user could measure hidden data exactly: the user would add visible data
+ * of a known size to a query until the query is refused. A pool can {@linkplain
+ * ResourcePool#countsHiddenData accept that risk}. Its messages then still contain no amounts, and
+ * its warnings still leave out the hidden nodes. Thread-safe.
  */
 final class QueryLimitChecks {
   private static final String SCAN_ADVICE =
@@ -38,22 +45,45 @@ final class QueryLimitChecks {
   private final StatementWorkload statementWorkload;
 
   private final ResourcePool pool;
-  private final boolean readsHiddenData;
+  private final Set<Integer> hiddenNodes;
 
-  QueryLimitChecks(StatementWorkload statementWorkload, boolean readsHiddenData) {
+  /** The plan nodes that do not count toward a refusal or cancellation. */
+  private final Set<Integer> exemptNodes;
+
+  /**
+   * @param hiddenNodes ids of the plan nodes that access policies hide from the user
+   */
+  QueryLimitChecks(StatementWorkload statementWorkload, Set<Integer> hiddenNodes) {
     this.statementWorkload = statementWorkload;
     this.pool = statementWorkload.pool();
-    this.readsHiddenData = readsHiddenData;
+    this.hiddenNodes = hiddenNodes;
+    this.exemptNodes = pool.countsHiddenData() ? Set.of() : hiddenNodes;
   }
 
-  /** Checks the partitions and the file sizes that the scans of the query cover. */
-  void checkBeforeStart(long partitions, long fileBytes) {
-    String partitionsCause = "it reads more partitions";
-    enforce(PARTITIONS, REFUSE, partitions, partitionsCause, SCAN_ADVICE);
-    enforce(BYTES_SCANNED, REFUSE, fileBytes, "the files that it reads are larger", SCAN_ADVICE);
-    if (!readsHiddenData) {
-      warnAbove(PARTITIONS, partitions, "reads more partitions");
-    }
+  /**
+   * Checks the partitions and the file sizes that the scans cover. Both are keyed by plan node id.
+   */
+  void checkBeforeStart(Map<Integer, Long> partitions, Map<Integer, Long> fileBytes) {
+    enforce(
+        PARTITIONS,
+        REFUSE,
+        sumWithout(exemptNodes, partitions),
+        "it reads more partitions",
+        SCAN_ADVICE);
+    enforce(
+        BYTES_SCANNED,
+        REFUSE,
+        sumWithout(exemptNodes, fileBytes),
+        "the files that it reads are larger",
+        SCAN_ADVICE);
+    warnAbove(PARTITIONS, sumWithout(hiddenNodes, partitions), "reads more partitions");
+  }
+
+  private static long sumWithout(Set<Integer> nodes, Map<Integer, Long> amountsByNode) {
+    return amountsByNode.entrySet().stream()
+        .filter(entry -> !nodes.contains(entry.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   /**
@@ -66,24 +96,28 @@ final class QueryLimitChecks {
 
   /** Checks the counters of a running or finished query. The profile must not be redacted. */
   void checkCounters(QueryProfile profile) {
-    long readBytes = profile.sumOverOperators(Counter.PHYSICAL_BYTES);
-    long spilledBytes = profile.sumOverOperators(Counter.SPILLED_BYTES);
+    Map<Integer, Long> readBytes = amountsByNode(profile, Counter.PHYSICAL_BYTES);
+    Map<Integer, Long> spilledBytes = amountsByNode(profile, Counter.SPILLED_BYTES);
     enforce(
         BYTES_SCANNED,
         CANCEL,
-        readBytes,
+        sumWithout(exemptNodes, readBytes),
         "it has read more bytes",
         "Add a filter on the partition columns, or select fewer columns.");
     enforce(
         SPILL,
         CANCEL,
-        spilledBytes,
+        sumWithout(exemptNodes, spilledBytes),
         "it has spilled more bytes to disk",
         "Join, group or sort fewer rows or columns.");
-    if (!readsHiddenData) {
-      warnAbove(BYTES_SCANNED, readBytes, "has read more bytes");
-      warnAbove(SPILL, spilledBytes, "has spilled more bytes to disk");
-    }
+    warnAbove(BYTES_SCANNED, sumWithout(hiddenNodes, readBytes), "has read more bytes");
+    warnAbove(SPILL, sumWithout(hiddenNodes, spilledBytes), "has spilled more bytes to disk");
+  }
+
+  private static Map<Integer, Long> amountsByNode(QueryProfile profile, Counter counter) {
+    return profile.operatorsByFragment().values().stream()
+        .flatMap(List::stream)
+        .collect(toMap(OperatorProfile::planNodeId, operator -> operator.get(counter), Long::sum));
   }
 
   /**

@@ -2,7 +2,6 @@ package io.nyala.server.workload.admission;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.nyala.engine.cluster.SharedQueue;
-import io.nyala.server.workload.WaitReason;
 import io.nyala.server.workload.WaitStatus;
 import io.nyala.server.workload.pool.ActivePools;
 import io.nyala.server.workload.pool.PoolDefinitions;
@@ -23,7 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Applies the limits of resource pools on running queries and on memory, for the whole cluster.
  * Each query of a pool with such a limit has an entry in a {@link SharedQueue}, from its arrival to
  * its end. Every coordinator sees the entries in the same order, and computes from this order which
- * of its own queries may run (see {@link PoolOccupancy#of}).
+ * of its own queries may run (see {@link PoolLine}).
+ *
+ * <p>Only a new listing of the shared queue takes time in proportion to the queue's length, and one
+ * listing covers all changes since the previous one. The arrival or end of a query takes constant
+ * time on the query's thread.
  *
  * <p>A query asks for its place and all its memory in one step, and never asks for more while it
  * runs. A running query therefore never waits for a waiting query, which rules out deadlocks.
@@ -39,17 +42,20 @@ public final class PoolQueues {
   private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
   private final Map<String, WaitEstimator> estimatorsByPool = new ConcurrentHashMap<>();
-  private volatile Map<String, PoolOccupancy> occupancyByPool = Map.of();
+  private volatile Map<String, PoolLine> linesByPool = Map.of();
 
   @GuardedBy("this")
   private PoolDefinitions appliedDefinitions = PoolDefinitions.EMPTY;
+
+  /** Where a waiting query stands: its index in the list from which the line was created. */
+  private record Place(PoolLine line, int index) {}
 
   /** The place of one query in its pool. The query must close its ticket when it ends. */
   public final class Ticket implements AutoCloseable {
     private final QueueEntry entry;
     private final CompletableFuture<Void> placed = new CompletableFuture<>();
     private final CompletableFuture<Void> admitted = new CompletableFuture<>();
-    private volatile Optional<WaitStatus> status = Optional.empty();
+    private volatile Optional<Place> place = Optional.empty();
     private volatile long admittedNanos;
 
     private Ticket(QueueEntry entry) {
@@ -71,14 +77,24 @@ public final class PoolQueues {
 
     /** Returns why and where the query waits; empty if it may run or has no place yet. */
     public Optional<WaitStatus> status() {
-      return status;
+      return place.map(this::statusAt);
+    }
+
+    private WaitStatus statusAt(Place current) {
+      PoolLine.State state = current.line().state();
+      // A query that has left the middle of the line is counted until the next listing.
+      int position = Math.max(1, current.index() - state.firstWaitingIndex() + 1);
+      PoolOccupancy occupancy = state.occupancy();
+      return WaitStatus.of(
+          occupancy.waitReason(), estimatorOf(entry.pool()).placeAt(position, occupancy.running()));
     }
 
     private void admit() {
       queue.markStarted(entry.encode());
       admittedNanos = System.nanoTime();
-      status = Optional.empty();
+      place = Optional.empty();
       admitted.complete(null);
+      placed.complete(null);
     }
 
     /** Leaves the queue, or frees the place of a running query. Idempotent. */
@@ -89,6 +105,7 @@ public final class PoolQueues {
           estimatorOf(entry.pool()).recordRun(System.nanoTime() - admittedNanos);
         }
         queue.remove(entry.encode());
+        removeFromLine(entry);
       }
     }
   }
@@ -135,38 +152,53 @@ public final class PoolQueues {
               entry ->
                   entriesByPool.computeIfAbsent(entry.pool(), key -> new ArrayList<>()).add(entry));
     }
-    Map<String, PoolOccupancy> occupancies = new HashMap<>();
+    Map<String, PoolLine> lines = new HashMap<>();
+    List<QueueEntry> running = new ArrayList<>();
     entriesByPool.forEach(
         (name, entries) -> {
           // The queries of a pool that was removed have no limits.
           ResourcePool pool =
               definitions
                   .find(name)
-                  .orElseGet(() -> new ResourcePool(PoolShare.weighted(name, 1), Map.of()));
-          occupancies.put(name, PoolOccupancy.of(pool, entries));
+                  .orElseGet(() -> ResourcePool.withoutLimits(PoolShare.weighted(name, 1)));
+          PoolLine line = new PoolLine(pool, entries);
+          running.addAll(line.advance());
+          lines.put(name, line);
         });
-    occupancyByPool = occupancies;
-    occupancies.forEach((name, occupancy) -> updateTickets(entriesByPool.get(name), occupancy));
+    linesByPool = lines;
+    admit(running);
+    lines.forEach((name, line) -> placeWaitingTickets(line, entriesByPool.get(name)));
     estimatorsByPool.keySet().removeIf(name -> !pools.isNamedPool(name));
   }
 
-  private void updateTickets(List<QueueEntry> entries, PoolOccupancy occupancy) {
-    for (int i = 0; i < entries.size(); i++) {
-      Ticket ticket = tickets.get(entries.get(i).id());
-      if (ticket == null || ticket.admitted.isDone()) {
-        continue;
-      }
-      if (i < occupancy.running()) {
-        ticket.admit();
-      } else {
-        WaitReason reason = occupancy.waitReason();
-        int position = i - occupancy.running() + 1;
-        WaitEstimator estimator = estimatorOf(ticket.entry.pool());
-        ticket.status =
-            Optional.of(WaitStatus.of(reason, estimator.placeAt(position, occupancy.running())));
-      }
-      ticket.placed.complete(null);
+  /** Frees the place of one of this coordinator's queries, without waiting for a new listing. */
+  private synchronized void removeFromLine(QueueEntry entry) {
+    PoolLine line = linesByPool.get(entry.pool());
+    if (line != null) {
+      line.remove(entry.id());
+      admit(line.advance());
     }
+  }
+
+  private void admit(List<QueueEntry> entries) {
+    entries.forEach(entry -> unadmittedTicket(entry).ifPresent(Ticket::admit));
+  }
+
+  private void placeWaitingTickets(PoolLine line, List<QueueEntry> entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      Place place = new Place(line, i);
+      unadmittedTicket(entries.get(i))
+          .ifPresent(
+              ticket -> {
+                ticket.place = Optional.of(place);
+                ticket.placed.complete(null);
+              });
+    }
+  }
+
+  /** Returns the ticket of an entry; empty if the query runs or belongs to another coordinator. */
+  private Optional<Ticket> unadmittedTicket(QueueEntry entry) {
+    return Optional.ofNullable(tickets.get(entry.id())).filter(ticket -> !ticket.admitted.isDone());
   }
 
   private WaitEstimator estimatorOf(String pool) {
@@ -178,14 +210,15 @@ public final class PoolQueues {
    * pool that has no limit on running queries or memory, because such a pool has no queue.
    */
   public PoolOccupancy occupancyOf(String pool) {
-    return occupancyByPool.getOrDefault(pool, PoolOccupancy.EMPTY);
+    PoolLine line = linesByPool.get(pool);
+    return line == null ? PoolOccupancy.EMPTY : line.state().occupancy();
   }
 
   /** Returns how many queries of this coordinator wait in the queue of each pool. */
   public Map<String, Integer> ownWaitingCounts() {
     Map<String, Integer> counts = new HashMap<>();
     for (Ticket ticket : tickets.values()) {
-      if (ticket.status().isPresent()) {
+      if (ticket.place.isPresent()) {
         counts.merge(ticket.entry.pool(), 1, Integer::sum);
       }
     }

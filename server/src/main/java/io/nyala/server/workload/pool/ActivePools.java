@@ -5,7 +5,6 @@ import io.nyala.spi.workload.Claimant;
 import io.nyala.spi.workload.PoolShare;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -55,7 +54,7 @@ public final class ActivePools {
 
   private ResourcePool fallbackPool(PoolDefinitions current, String user, Set<String> groups) {
     PoolShare share = sitePools.poolOf(user, groups);
-    return current.find(share.name()).orElseGet(() -> new ResourcePool(share, Map.of()));
+    return current.find(share.name()).orElseGet(() -> ResourcePool.withoutLimits(share));
   }
 
   /** Returns whether the kind of a statement can affect which pool is selected. */
@@ -72,7 +71,7 @@ public final class ActivePools {
         .forEach(
             (name, weight) -> {
               if (current.find(name).isEmpty()) {
-                pools.add(new ResourcePool(PoolShare.weighted(name, weight), Map.of()));
+                pools.add(ResourcePool.withoutLimits(PoolShare.weighted(name, weight)));
               }
             });
     return pools;

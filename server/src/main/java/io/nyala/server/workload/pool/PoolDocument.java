@@ -48,6 +48,9 @@ public record PoolDocument(
     json.put("maxCpuPercent", share.maxCpuPercent());
     json.put("nameNodeCallsPerSecond", share.nameNodeCallsPerSecond());
     json.put("limits", limits);
+    if (pool.countsHiddenData()) {
+      json.put("countHiddenData", true);
+    }
     return json;
   }
 

@@ -29,7 +29,8 @@ public final class PoolDocumentReader {
   private static final List<String> DOCUMENT_FIELDS =
       List.of("version", "pools", "rules", "revision", "changedBy", "changedAt");
   private static final List<String> POOL_FIELDS =
-      List.of("name", "weight", "maxCpuPercent", "nameNodeCallsPerSecond", "limits");
+      List.of(
+          "name", "weight", "maxCpuPercent", "nameNodeCallsPerSecond", "limits", "countHiddenData");
   private static final List<String> RULE_FIELDS =
       List.of("pool", "users", "groups", "applications", "statements", "onRequest");
   private static final List<String> LIMIT_FIELDS =
@@ -128,7 +129,7 @@ public final class PoolDocumentReader {
             fields.intOrDefault("weight", 1, PoolShare.MAX_WEIGHT, 1),
             fields.intOrDefault("maxCpuPercent", 1, PoolShare.NO_CPU_CAP, PoolShare.NO_CPU_CAP),
             fields.intOrDefault("nameNodeCallsPerSecond", 0, Integer.MAX_VALUE, 0));
-    ResourcePool pool = new ResourcePool(share, limits);
+    ResourcePool pool = new ResourcePool(share, limits, fields.booleanOrFalse("countHiddenData"));
     requireConsistentLimits(pool);
     return pool;
   }

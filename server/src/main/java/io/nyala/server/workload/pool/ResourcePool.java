@@ -10,8 +10,11 @@ import java.util.TreeMap;
  *
  * @param limits maps each limit to its actions, such as WARN or CANCEL, and each action to the
  *     amount above which it applies. The amounts are in the unit of the limit
+ * @param countsHiddenData whether the limits on partitions, scanned bytes and spill also count the
+ *     data that policies hide from the user. A refusal then reveals something about that data
  */
-public record ResourcePool(PoolShare share, Map<PoolLimit, Map<LimitAction, Long>> limits) {
+public record ResourcePool(
+    PoolShare share, Map<PoolLimit, Map<LimitAction, Long>> limits, boolean countsHiddenData) {
   /** The threshold of an action that the pool does not define. No amount exceeds this value. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -21,6 +24,11 @@ public record ResourcePool(PoolShare share, Map<PoolLimit, Map<LimitAction, Long
         (limit, thresholds) ->
             sorted.put(limit, Collections.unmodifiableMap(new TreeMap<>(thresholds))));
     limits = Collections.unmodifiableMap(sorted);
+  }
+
+  /** Returns a pool that has only a share. */
+  public static ResourcePool withoutLimits(PoolShare share) {
+    return new ResourcePool(share, Map.of(), false);
   }
 
   public String name() {

@@ -40,7 +40,7 @@ final class PoolControlTest {
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final String TWO_POOLS =
       TestPools.document(
-          "{'name':'mine','limits':{'memory':{'wait':'1GB'}}},{'name':'secret'}",
+          "{'name':'mine','limits':{'memory':{'wait':'1GB'}}},{'name':'secret','countHiddenData':true}",
           "{'pool':'mine','users':['alice','colleague']},{'pool':'secret','users':['bob']}");
 
   @TempDir private Path directory;
