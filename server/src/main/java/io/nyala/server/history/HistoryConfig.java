@@ -39,9 +39,17 @@ public record HistoryConfig(Duration retention, long maxBytes) {
           1L << 40,
           "bytes",
           "Maximum size of the query history of all coordinators, without HDFS replication. When"
-              + " the history is larger, its oldest files are deleted.");
+              + " the history is larger, old files are deleted, first those of the users with the most statements.");
 
   public static final List<ConfigKey<?>> KEYS = List.of(DIRECTORY, RETENTION, MAX_SIZE);
+
+  /**
+   * Returns how many bytes of one user a coordinator stores per day in regular segments. Over the
+   * whole retention period, these bytes add up to a sixteenth of the maximum size.
+   */
+  long dailyShareBytes() {
+    return maxBytes / 16 / retention.toDays();
+  }
 
   public static HistoryConfig from(SiteConfiguration configuration) {
     return new HistoryConfig(

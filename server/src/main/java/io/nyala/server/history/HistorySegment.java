@@ -13,13 +13,24 @@ import java.util.regex.Pattern;
  * appends statements, for at most {@link #MAX_WRITE_TIME} and within one day in UTC. The files have
  * the same name and differ in their suffix. A segment is closed once its index file exists.
  *
- * @param writerId identifies the coordinator process that writes the segment
+ * @param writerId identifies the coordinator process that writes the segment, and ends with a
+ *     suffix if the segment is of the kind {@link Kind#EXCESS}
  */
 record HistorySegment(long createdAtMillis, String writerId) {
   static final Duration MAX_WRITE_TIME = Duration.ofHours(1);
   static final String DAY_PREFIX = "day=";
 
   private static final Pattern FILE_NAME = Pattern.compile("(\\d{1,18})_([\\w-]+)\\.[a-z]+");
+
+  private static final String EXCESS_SUFFIX = "-excess";
+
+  /** The two kinds of segments. Each kind has its own part of the history's maximum size. */
+  enum Kind {
+    /** Holds the statements that fit into the daily share of their user. */
+    REGULAR,
+    /** Holds the further statements of users who have used up their daily share. */
+    EXCESS
+  }
 
   /** The files of a segment. */
   enum Part {
@@ -49,6 +60,15 @@ record HistorySegment(long createdAtMillis, String writerId) {
     return name.matches()
         ? Optional.of(new HistorySegment(Long.parseLong(name.group(1)), name.group(2)))
         : Optional.empty();
+  }
+
+  static HistorySegment of(long createdAtMillis, String processId, Kind kind) {
+    return new HistorySegment(
+        createdAtMillis, kind == Kind.EXCESS ? processId + EXCESS_SUFFIX : processId);
+  }
+
+  Kind kind() {
+    return writerId.endsWith(EXCESS_SUFFIX) ? Kind.EXCESS : Kind.REGULAR;
   }
 
   static LocalDate dayOf(long epochMillis) {

@@ -91,7 +91,7 @@ final class HistoryStorage {
     this.sharedQueries = stores.shared();
     this.config = stores.config();
     this.clock = clock;
-    this.writer = new HistoryWriter(stores.directory(), sharedQueries.ownId(), recording, clock);
+    this.writer = new HistoryWriter(stores, recording, clock);
     this.reader = new HistoryReader(stores.directory(), writer::flushedQueriesOf, clock);
   }
 
@@ -228,7 +228,7 @@ final class HistoryStorage {
                 : LocalQuery.withoutProfile(SharedQueries.asLost(query, clock.millis())));
       }
       writer.append(remaining);
-      writer.closeSegment();
+      writer.closeSegments();
     }
     sharedQueries.remove(sharedQueries.ownId());
   }

@@ -2,17 +2,24 @@ package io.nyala.server.history;
 
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.server.history.HistoryDirectory.ReadQueries;
+import io.nyala.server.history.HistorySegment.Kind;
 import io.nyala.server.profile.ProfileDocument;
 import io.nyala.spi.error.RedactedFailure;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * Writes the ended statements of one coordinator to the history directory. Starts a new {@link
  * HistorySegment} (a group of files) when the current segment is full or old, and after a write has
  * failed. Not thread-safe, except where a method says so.
+ *
+ * <p>Once a user has used up the {@linkplain HistoryConfig#dailyShareBytes daily share}, the user's
+ * further statements of that day go into separate segments. {@link HistoryRetention} can thus
+ * delete them and keep the statements of other users.
  */
 final class HistoryWriter {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
@@ -27,19 +38,23 @@ final class HistoryWriter {
   /** A batch that has taken this long makes no more pauses, so that the history keeps up. */
   private static final Duration MAX_PAUSED_TIME = Duration.ofMillis(500);
 
-  private record FlushedSegment(HistorySegment segment, ReadQueries queries) {}
-
   private final HistoryDirectory directory;
   private final String writerId;
   private final StatementRecording textRedaction;
   private final Clock clock;
-  private @Nullable SegmentWriter currentSegmentWriter;
+  private final long dailyShareBytes;
+  private final Map<Kind, SegmentWriter> openSegments = new EnumMap<>(Kind.class);
   private long lastCreationMillis;
-  private volatile @Nullable FlushedSegment lastFlushed;
+  private final Map<HistorySegment, ReadQueries> flushedQueries = new ConcurrentHashMap<>();
   private volatile Consumer<String> pause = pool -> {};
 
-  /** The segment in which the last write failed. It may hold a part of the failed batch. */
-  private @Nullable HistorySegment failedSegment;
+  /** The bytes that were written for each user on {@link #countedDay}. */
+  private final Map<String, Long> bytesByUser = new HashMap<>();
+
+  private LocalDate countedDay = LocalDate.EPOCH;
+
+  /** The segments that were open when the last write failed. They may hold a part of its batch. */
+  private final Deque<HistorySegment> failedSegments = new ArrayDeque<>();
 
   /**
    * The keys of the statements of the current batch that are already in a file. If the batch fails,
@@ -47,10 +62,10 @@ final class HistoryWriter {
    */
   private final Set<String> storedKeys = new HashSet<>();
 
-  HistoryWriter(
-      HistoryDirectory directory, String writerId, StatementRecording textRedaction, Clock clock) {
-    this.directory = directory;
-    this.writerId = writerId;
+  HistoryWriter(QueryHistory.Stores stores, StatementRecording textRedaction, Clock clock) {
+    this.directory = stores.directory();
+    this.writerId = stores.shared().ownId();
+    this.dailyShareBytes = stores.config().dailyShareBytes();
     this.textRedaction = textRedaction;
     this.clock = clock;
   }
@@ -65,9 +80,7 @@ final class HistoryWriter {
    * Thread-safe.
    */
   Optional<ReadQueries> flushedQueriesOf(HistorySegment segment) {
-    return Optional.ofNullable(lastFlushed)
-        .filter(flushed -> flushed.segment().equals(segment))
-        .map(FlushedSegment::queries);
+    return Optional.ofNullable(flushedQueries.get(segment));
   }
 
   /**
@@ -77,9 +90,10 @@ final class HistoryWriter {
   void append(List<? extends LocalQuery> batch) throws IOException {
     findStatementsStoredBeforeFailure();
     try {
-      if (currentSegmentWriter != null
-          && !currentSegmentWriter.segment().acceptsWritesAt(clock.millis())) {
-        closeSegment();
+      for (SegmentWriter open : List.copyOf(openSegments.values())) {
+        if (!open.segment().acceptsWritesAt(clock.millis())) {
+          close(open);
+        }
       }
       long beginNanos = System.nanoTime();
       for (LocalQuery statement : batch) {
@@ -88,39 +102,44 @@ final class HistoryWriter {
           pause.accept(query.pool());
         }
         if (!storedKeys.contains(query.key())) {
-          openSegment().add(query, profileOf(statement, query));
+          long bytes = openSegment(kindFor(query.user())).add(query, profileOf(statement, query));
+          bytesByUser.merge(query.user(), bytes, Long::sum);
         }
       }
-      if (currentSegmentWriter != null) {
-        currentSegmentWriter.flush();
-        lastFlushed =
-            new FlushedSegment(
-                currentSegmentWriter.segment(), currentSegmentWriter.flushedQueries());
+      for (SegmentWriter open : openSegments.values()) {
+        open.flush();
+        flushedQueries.put(open.segment(), open.flushedQueries());
       }
       storedKeys.clear();
     } catch (IOException | RuntimeException e) {
-      if (currentSegmentWriter != null) {
-        lastFlushed = null;
-        currentSegmentWriter.abandon();
-        failedSegment = currentSegmentWriter.segment();
-        currentSegmentWriter = null;
+      flushedQueries.clear();
+      for (SegmentWriter open : openSegments.values()) {
+        open.abandon();
+        failedSegments.add(open.segment());
       }
+      openSegments.clear();
       throw e;
     }
   }
 
-  private void findStatementsStoredBeforeFailure() throws IOException {
-    HistorySegment segment = failedSegment;
-    if (segment == null) {
-      return;
+  private Kind kindFor(String user) {
+    LocalDate today = HistorySegment.dayOf(clock.millis());
+    if (!today.equals(countedDay)) {
+      countedDay = today;
+      bytesByUser.clear();
     }
-    // The listing tests whether the NameNode is up. If it is down, this method throws and tries
-    // again with the next batch. Otherwise the segment's file is read only once, because a file
-    // that has lost a block stays unreadable.
-    directory.listDays();
-    failedSegment = null;
-    for (StoredQuery stored : directory.readQueries(segment, 0).queries()) {
-      storedKeys.add(stored.query().key());
+    return bytesByUser.getOrDefault(user, 0L) > dailyShareBytes ? Kind.EXCESS : Kind.REGULAR;
+  }
+
+  private void findStatementsStoredBeforeFailure() throws IOException {
+    while (!failedSegments.isEmpty()) {
+      // The listing tests whether the NameNode is up. If it is down, this method throws and tries
+      // again with the next batch. Otherwise the segment's file is read only once, because a file
+      // that has lost a block stays unreadable.
+      directory.listDays();
+      for (StoredQuery stored : directory.readQueries(failedSegments.remove(), 0).queries()) {
+        storedKeys.add(stored.query().key());
+      }
     }
   }
 
@@ -133,27 +152,31 @@ final class HistoryWriter {
     }
   }
 
-  private SegmentWriter openSegment() throws IOException {
-    if (currentSegmentWriter != null && currentSegmentWriter.isFull()) {
-      SegmentWriter full = currentSegmentWriter;
-      closeSegment();
+  private SegmentWriter openSegment(Kind kind) throws IOException {
+    SegmentWriter current = openSegments.get(kind);
+    if (current != null && current.isFull()) {
+      close(current);
       // If the rest of the batch fails, the retry must skip the statements of the closed segment.
-      storedKeys.addAll(full.keys());
+      storedKeys.addAll(current.keys());
     }
-    if (currentSegmentWriter == null) {
-      lastCreationMillis = Math.max(clock.millis(), lastCreationMillis + 1);
-      currentSegmentWriter =
-          new SegmentWriter(
-              directory, new HistorySegment(lastCreationMillis, writerId), textRedaction);
-    }
-    return currentSegmentWriter;
+    return openSegments.computeIfAbsent(kind, this::newSegment);
   }
 
-  void closeSegment() throws IOException {
-    if (currentSegmentWriter != null) {
-      lastFlushed = null;
-      currentSegmentWriter.close();
-      currentSegmentWriter = null;
+  private SegmentWriter newSegment(Kind kind) {
+    lastCreationMillis = Math.max(clock.millis(), lastCreationMillis + 1);
+    return new SegmentWriter(
+        directory, HistorySegment.of(lastCreationMillis, writerId, kind), textRedaction);
+  }
+
+  private void close(SegmentWriter open) throws IOException {
+    flushedQueries.remove(open.segment());
+    open.close();
+    openSegments.remove(open.segment().kind());
+  }
+
+  void closeSegments() throws IOException {
+    for (SegmentWriter open : List.copyOf(openSegments.values())) {
+      close(open);
     }
   }
 }

@@ -14,6 +14,9 @@ interface LocalQuery {
   /** Builds the statement's current profile; empty if no profile is kept. */
   Optional<ProfileDocument> profileDocument();
 
+  /** Frees the memory from which the profile would be built. Must not block. */
+  default void dropProfile() {}
+
   static LocalQuery withoutProfile(QueryRecord query) {
     return new Complete(query, Optional.empty());
   }

@@ -20,8 +20,9 @@ import java.util.Set;
 /**
  * Holds the statements of this coordinator that are not yet in the history files: the unfinished
  * statements, and the ended statements that wait to be written. No method blocks. If too many ended
- * statements wait, the oldest statement of the user with the largest backlog is dropped. One user
- * therefore cannot displace the statements of all other users. Thread-safe.
+ * statements wait, the oldest statement of the user with the largest backlog is dropped. The same
+ * rule applies to profiles. One user therefore cannot displace the statements or profiles of all
+ * other users. Thread-safe.
  */
 final class QueryRecorder {
   static final int MAX_ENDED_STATEMENTS = 20_000;
@@ -32,11 +33,11 @@ final class QueryRecorder {
    * The maximum number of profiles that wait to be written. Each such profile keeps its statement's
    * plan in memory.
    */
-  private static final int MAX_UNWRITTEN_PROFILES = 500;
+  static final int MAX_UNWRITTEN_PROFILES = 500;
 
   /**
    * A successful statement counts as quick if it takes less time than this. Only a limited number
-   * of quick statements per second keep their profile.
+   * of quick statements per second keep their profile, and in addition the first one of each user.
    */
   private static final long QUICK_STATEMENT_MILLIS = 100;
 
@@ -46,11 +47,15 @@ final class QueryRecorder {
    * What one ended statement counts towards the memory limits, and the user to whose backlog the
    * statement belongs.
    */
-  private record RetainedSize(String user, int characters, boolean hasProfile) {}
+  private record RetainedSize(String user, int characters) {}
 
   /** The ended statements of one user, oldest first, and the total length of their texts. */
   private static final class UserBacklog {
     final Set<LocalQuery> statements = new LinkedHashSet<>();
+
+    /** The statements that still have their profile, oldest first. */
+    final Set<LocalQuery> withProfile = new LinkedHashSet<>();
+
     long characters;
   }
 
@@ -83,6 +88,9 @@ final class QueryRecorder {
   @GuardedBy("this")
   private int quickProfilesInCurrentSecond;
 
+  @GuardedBy("this")
+  private final Set<String> usersWithQuickProfileInCurrentSecond = new HashSet<>();
+
   QueryRecorder(String coordinator, Clock clock) {
     this.coordinator = coordinator;
     this.clock = clock;
@@ -103,10 +111,7 @@ final class QueryRecorder {
   }
 
   /** Decides whether the profile of a statement that has just ended is kept. */
-  synchronized boolean keepsProfile(boolean hasFailed, long elapsedMillis) {
-    if (unwrittenProfiles >= MAX_UNWRITTEN_PROFILES) {
-      return false;
-    }
+  synchronized boolean keepsProfile(String user, boolean hasFailed, long elapsedMillis) {
     if (hasFailed || elapsedMillis >= QUICK_STATEMENT_MILLIS) {
       return true;
     }
@@ -114,8 +119,10 @@ final class QueryRecorder {
     if (second != currentSecond) {
       currentSecond = second;
       quickProfilesInCurrentSecond = 0;
+      usersWithQuickProfileInCurrentSecond.clear();
     }
-    return ++quickProfilesInCurrentSecond <= QUICK_PROFILES_PER_SECOND;
+    boolean isFirstOfUser = usersWithQuickProfileInCurrentSecond.add(user);
+    return ++quickProfilesInCurrentSecond <= QUICK_PROFILES_PER_SECOND || isFirstOfUser;
   }
 
   /**
@@ -127,16 +134,34 @@ final class QueryRecorder {
       LocalQuery statement, String user, int characters, boolean hasProfile) {
     unfinished.remove(statement);
     remove(statement);
-    ended.put(statement, new RetainedSize(user, characters, hasProfile));
+    ended.put(statement, new RetainedSize(user, characters));
     UserBacklog backlog = backlogsByUser.computeIfAbsent(user, name -> new UserBacklog());
     backlog.statements.add(statement);
     backlog.characters += characters;
     endedCharacters += characters;
-    unwrittenProfiles += hasProfile ? 1 : 0;
+    if (hasProfile) {
+      backlog.withProfile.add(statement);
+      if (++unwrittenProfiles > MAX_UNWRITTEN_PROFILES) {
+        dropOneProfile();
+      }
+    }
     while (ended.size() > MAX_ENDED_STATEMENTS || endedCharacters > MAX_ENDED_CHARACTERS) {
       remove(largestBacklog().statements.iterator().next());
       droppedCount++;
     }
+  }
+
+  /** Drops the oldest profile of the user who has the most profiles. The statement stays. */
+  @GuardedBy("this")
+  private void dropOneProfile() {
+    UserBacklog largest =
+        Collections.max(
+            backlogsByUser.values(),
+            Comparator.comparingInt(backlog -> backlog.withProfile.size()));
+    LocalQuery oldest = largest.withProfile.iterator().next();
+    largest.withProfile.remove(oldest);
+    oldest.dropProfile();
+    unwrittenProfiles--;
   }
 
   /**
@@ -157,9 +182,9 @@ final class QueryRecorder {
     RetainedSize size = ended.remove(statement);
     if (size != null) {
       endedCharacters -= size.characters();
-      unwrittenProfiles -= size.hasProfile() ? 1 : 0;
       UserBacklog backlog = requireNonNull(backlogsByUser.get(size.user()));
       backlog.statements.remove(statement);
+      unwrittenProfiles -= backlog.withProfile.remove(statement) ? 1 : 0;
       backlog.characters -= size.characters();
       if (backlog.statements.isEmpty()) {
         backlogsByUser.remove(size.user());

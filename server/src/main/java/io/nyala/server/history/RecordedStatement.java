@@ -134,7 +134,9 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
             .map(e -> StoredText.truncate(String.valueOf(e.getMessage()), MAX_ERROR_LENGTH))
             .orElse("");
     if (!recorder.keepsProfile(
-        failure.isPresent(), endedAtMillis - initialRecord.startedAtMillis())) {
+        initialRecord.user(),
+        failure.isPresent(),
+        endedAtMillis - initialRecord.startedAtMillis())) {
       profileSource = null;
     }
     outcome =
@@ -152,6 +154,11 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
         initialRecord.user(),
         initialRecord.statement().length() + message.length(),
         profileSource != null);
+  }
+
+  @Override
+  public void dropProfile() {
+    profileSource = null;
   }
 
   @Override

@@ -71,9 +71,13 @@ final class SegmentWriter {
         || lengthOf(Part.OPERATORS) + lengthOf(Part.PROFILES) >= MAX_OPERATOR_AND_PROFILE_BYTES;
   }
 
-  /** Adds a statement. Readers see the statement after {@link #flush}. */
-  void add(QueryRecord query, Optional<ProfileDocument> profile) throws IOException {
+  /**
+   * Adds a statement, and returns the number of bytes that it takes in all files. Readers see the
+   * statement after {@link #flush}.
+   */
+  long add(QueryRecord query, Optional<ProfileDocument> profile) throws IOException {
     open(Part.QUERIES);
+    long operatorsOffset = lengthOf(Part.OPERATORS);
     long profileOffset = lengthOf(Part.PROFILES);
     if (profile.isPresent()) {
       open(Part.PROFILES).write(Gzip.compress(ProfileJson.write(profile.get())));
@@ -88,7 +92,11 @@ final class SegmentWriter {
             (int) (lengthOf(Part.PROFILES) - profileOffset),
             lengthOf(Part.OPERATORS));
     statements.add(stored);
-    unflushedLines.append(stored.toLine(textRedaction));
+    String line = stored.toLine(textRedaction);
+    unflushedLines.append(line);
+    return line.getBytes(UTF_8).length
+        + stored.profileBytes()
+        + (stored.operatorsEnd() - operatorsOffset);
   }
 
   /** Makes the added statements visible to readers, and safe from a crash of this process. */

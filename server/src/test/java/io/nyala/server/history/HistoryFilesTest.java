@@ -2,6 +2,7 @@ package io.nyala.server.history;
 
 import static io.nyala.planner.testing.TestAccessControl.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.server.history.HistoryCluster.Member;
 import io.nyala.server.takeover.SharedStore;
@@ -148,7 +149,7 @@ final class HistoryFilesTest {
     Member member = cluster.start("first");
     for (String column : List.of("a", "b", "c", "d")) {
       cluster.advance(interval);
-      member.run("ann", "select " + column + "x".repeat(5_000));
+      member.run("user-" + column, "select " + column + "x".repeat(5_000));
       member.tick();
     }
     return member;
@@ -206,5 +207,44 @@ final class HistoryFilesTest {
     assertThat(large.isCountedWhole(60_001)).isFalse();
     assertThat(SegmentIndex.of(statements.subList(0, 1), 4 << 20).isCountedWhole(1)).isFalse();
     assertThat(SegmentIndex.of(statements, 1000).isCountedWhole(1)).isFalse();
+  }
+
+  @Test
+  void aUserWhoFillsTheHistoryLosesOnlyOwnStatements() throws IOException {
+    cluster.config = new HistoryConfig(Duration.ofDays(1), 100_000);
+    Member member = cluster.start("first");
+    String ofBob = member.run("bob", "select b");
+    List<String> flood = new ArrayList<>();
+    for (int hour = 0; hour < 6; hour++) {
+      for (int i = 0; i < 4; i++) {
+        flood.add(member.run("ann", "select a" + "x".repeat(5_000)));
+      }
+      member.tick();
+      cluster.advance(Duration.ofHours(1));
+    }
+    member.tick();
+    member.storage().maintain();
+
+    HistoryView view = cluster.start("reader").as(ADMIN);
+    assertThat(view.find(ofBob)).isPresent();
+    assertThat(view.find(flood.get(0))).as("within the daily share").isPresent();
+    assertThat(view.find(flood.get(1))).isEmpty();
+    assertThat(view.find(flood.get(flood.size() - 1))).isPresent();
+    assertThat(files("").stream().mapToLong(file -> file.toFile().length()).sum())
+        .isLessThanOrEqualTo(100_000);
+  }
+
+  @Test
+  void aFailedBatchIsStoredOnceInBothKindsOfFiles() throws IOException {
+    cluster.config = new HistoryConfig(Duration.ofDays(30), 1_000);
+    Member member = cluster.start("first");
+    List.of("a", "b", "c").forEach(column -> member.run("ann", "select " + column));
+    cluster.files.losesAcknowledgements = true;
+    assertThatThrownBy(member::tick).isInstanceOf(IOException.class);
+    cluster.files.losesAcknowledgements = false;
+    member.tick();
+
+    assertThat(files("-excess.queries")).isNotEmpty();
+    assertThat(member.as("ann").countByState(0)).containsEntry(StatementState.FINISHED, 3L);
   }
 }

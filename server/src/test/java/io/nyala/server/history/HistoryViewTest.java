@@ -201,6 +201,26 @@ final class HistoryViewTest {
   }
 
   @Test
+  void aFloodOfProfilesDisplacesNoProfileOfAnotherUser() {
+    String before = fail(member, "bob", "select x", "no column x");
+    List<String> flood = new ArrayList<>();
+    for (int i = 0; i < QueryRecorder.MAX_UNWRITTEN_PROFILES; i++) {
+      flood.add(fail(member, "ann", "select x", "no column x"));
+    }
+    for (int i = 0; i < QueryRecorder.QUICK_PROFILES_PER_SECOND; i++) {
+      member.run("ann", "select 1");
+    }
+    String quickAfter = member.run("bob", "select 1");
+
+    assertThat(member.as("bob").profile(before)).isPresent();
+    assertThat(member.as("bob").profile(quickAfter)).isPresent();
+    assertThat(member.as("ann").profile(flood.get(0))).isEmpty();
+    assertThat(member.as(ADMIN).search(QuerySearch.latest(1_000)).queries())
+        .filteredOn(QueryRecord::hasProfile)
+        .hasSize(QueryRecorder.MAX_UNWRITTEN_PROFILES);
+  }
+
+  @Test
   void theOldestUnwrittenStatementsAreDroppedAtTheLimit() {
     QueryRecorder recorder = new QueryRecorder("first", Clock.systemUTC());
     for (int i = 0; i < 10; i++) {
