@@ -72,6 +72,21 @@ final class PolicyTextTest {
   }
 
   @Test
+  void theMaskOfAColumnNamedFilterAndTheRowFilterCanBothHaveSubqueries() {
+    fixture
+        .catalog()
+        .table("create table photos (id int, `filter` int)")
+        .table("create table caps (cap int)");
+    access
+        .allow("ann", "default/photos")
+        .rowFilter("ann", "default.photos", "id in (select id from open)")
+        .mask("ann", "default.photos", "filter", "(select max(cap) from caps)");
+
+    assertThat(underPolicies("ann", "select `filter` from photos"))
+        .contains("from open", "from caps");
+  }
+
+  @Test
   void whoMayNotReadGetsNoText() {
     assertThatThrownBy(() -> underPolicies("eve", "select id from people"))
         .hasMessageContaining("Permission denied")

@@ -190,7 +190,8 @@ public final class AnalysisContext {
    *
    * @param key identifies the table reference that the policy protects; see {@link
    *     #nextTableReferenceKey}
-   * @param policyPart {@code "filter"} for the row filter, or the name of the masked column
+   * @param policyPart the name of the masked column, or {@link
+   *     io.nyala.spi.security.TablePolicy#ROW_FILTER_KEY} for the row filter
    * @param textEditor the user who last edited the text; empty if unknown
    */
   public AnalysisContext forPolicy(

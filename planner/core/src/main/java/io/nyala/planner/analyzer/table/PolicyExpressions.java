@@ -65,7 +65,10 @@ final class PolicyExpressions {
     try {
       AnalysisContext inner =
           analysisContext.forPolicy(
-              table, tableReferenceKey, "filter", policy.editorName(TablePolicy.ROW_FILTER_KEY));
+              table,
+              tableReferenceKey,
+              TablePolicy.ROW_FILTER_KEY,
+              policy.editorName(TablePolicy.ROW_FILTER_KEY));
       Scope scope = new Scope(rows, fields, null);
       ExpressionAnalyzer analyzer = new ExpressionAnalyzer(inner, scope);
       RexNode condition = analyzer.analyzeCondition(parse(policy.rowFilter().get()));
