@@ -34,6 +34,10 @@ public interface SharedQueue {
    */
   List<String> entries();
 
-  /** Sets the action that runs after {@link #entries} has changed. The action must not block. */
+  /**
+   * Sets the action that runs after {@link #entries} has changed. One run can cover many changes,
+   * and can happen after {@link #append} or {@link #remove} has returned. The action must not
+   * block.
+   */
   void setListener(Runnable onChange);
 }

@@ -119,9 +119,19 @@ public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
     notifyOfLocalChange();
   }
 
+  /**
+   * Wakes the background thread, which calls the listener once for all changes. During an outage,
+   * that thread may hang, so the calling thread calls the listener.
+   */
   private void notifyOfLocalChange() {
     synchronizationRequests.release();
-    listener.run();
+    if (isInOutage()) {
+      listener.run();
+    }
+  }
+
+  private synchronized boolean isInOutage() {
+    return isInOutage;
   }
 
   @Override

@@ -8,11 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class InMemoryQueue implements SharedQueue {
   private final List<String> entries = new CopyOnWriteArrayList<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile boolean isListingDelayed;
 
   @Override
   public void append(String entry) {
     entries.add(entry);
-    listeners.forEach(Runnable::run);
+    notifyOfChange();
   }
 
   @Override
@@ -21,6 +22,21 @@ public final class InMemoryQueue implements SharedQueue {
   @Override
   public void remove(String entry) {
     entries.remove(entry);
+    notifyOfChange();
+  }
+
+  private void notifyOfChange() {
+    if (!isListingDelayed) {
+      list();
+    }
+  }
+
+  /** Reports changes only in {@link #list} from now on, as ZooKeeper does under load. */
+  void delayListings() {
+    isListingDelayed = true;
+  }
+
+  void list() {
     listeners.forEach(Runnable::run);
   }
 

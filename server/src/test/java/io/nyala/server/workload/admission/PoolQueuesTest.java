@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PoolQueuesTest {
@@ -89,6 +90,36 @@ final class PoolQueuesTest {
       assertThat(running).isEqualTo(open.keySet().stream().limit(running.size()).toList());
       assertThat(running.stream().mapToLong(open::get).sum()).isLessThanOrEqualTo(100 * MB);
     }
+  }
+
+  @Test
+  void aLongQueueDrainsInOrderAfterOneListing() {
+    pools.replaceDefinitions(TestPools.teamWithLimits("'runningQueries':{'wait':1}"));
+    shared.delayListings();
+    List<Ticket> tickets = Stream.generate(() -> first.enter("team", 0)).limit(2_000).toList();
+    shared.list();
+    Ticket last = tickets.get(tickets.size() - 1);
+    for (int i = 0; i < tickets.size() - 1; i++) {
+      assertThat(List.of(runs(tickets.get(i)), runs(tickets.get(i + 1))))
+          .containsExactly(true, false);
+      assertThat(last.status().orElseThrow().position()).isEqualTo(tickets.size() - 1 - i);
+      tickets.get(i).close();
+    }
+    assertThat(last.status()).isEmpty();
+    assertThat(first.occupancyOf("team").waiting()).isZero();
+  }
+
+  @Test
+  void aQueryThatGivesUpLetsTheNextOneStartBeforeTheNextListing() {
+    pools.replaceDefinitions(TestPools.teamWithLimits("'memory':{'wait':'100MB'}"));
+    assertThat(runs(second.enter("team", 60 * MB))).isTrue();
+    Ticket large = first.enter("team", 100 * MB);
+    Ticket small = first.enter("team", 40 * MB);
+    Ticket last = first.enter("team", MB);
+    shared.delayListings();
+    large.close();
+    assertThat(runs(small)).isTrue();
+    assertThat(last.status().orElseThrow().position()).isEqualTo(1);
   }
 
   @Test
