@@ -4,6 +4,8 @@ import io.nyala.spi.cost.CallBucket.WaitingTask;
 import io.nyala.spi.session.CancellationToken;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Tasks wait only while the statement can still be cancelled. A commit cannot be cancelled, so
  * it never waits. A cancellation starts all waiting tasks, so that they can free their resources.
+ * Tasks also do not wait while the statement has an {@linkplain #exempt exemption}.
  */
 public final class BudgetGate {
   /** A gate that never delays a task, for work that has no budget. */
@@ -26,6 +29,8 @@ public final class BudgetGate {
   private final Supplier<@Nullable CallBucket> bucketOfPool;
   private final CancellationToken cancellation;
   private final NameNodeBudgets.Timer timer;
+
+  private final AtomicInteger exemptionCount = new AtomicInteger();
 
   // The fields below are guarded by this object's monitor.
   private final Map<WaitingTask, CallBucket> waitingTasks = new LinkedHashMap<>();
@@ -61,11 +66,26 @@ public final class BudgetGate {
     }
   }
 
+  /**
+   * Lets tasks start without waiting, until the returned action runs. That action is idempotent.
+   */
+  Runnable exempt() {
+    exemptionCount.incrementAndGet();
+    startAllTasks();
+    AtomicBoolean isEnded = new AtomicBoolean();
+    return () -> {
+      if (!isEnded.getAndSet(true)) {
+        exemptionCount.decrementAndGet();
+      }
+    };
+  }
+
   /** Returns whether a task may start without calling {@link #await}. */
   boolean isOpen() {
     CallBucket bucket = bucketOfPool.get();
     return bucket == null
         || bucket.isOpen()
+        || exemptionCount.get() > 0
         || cancellation.isCancelled()
         || cancellation.isCancellationPrevented();
   }

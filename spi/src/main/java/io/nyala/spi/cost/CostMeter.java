@@ -148,6 +148,17 @@ public final class CostMeter {
     }
   }
 
+  /**
+   * Lets the statement's work in this process start without waiting for the NameNode budget. Call
+   * this method while the statement holds a lock that blocks other statements, because those would
+   * have to wait too. The calls still count, so the pool's later work waits longer.
+   *
+   * @return an idempotent action that ends the exemption
+   */
+  public Runnable exemptFromBudget() {
+    return nameNodeBudgetGate.exempt();
+  }
+
   private void addBudgetWait(long nanos) {
     add(Cost.ofBudgetWait(nanos));
   }

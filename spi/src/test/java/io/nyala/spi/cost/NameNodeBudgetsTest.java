@@ -154,6 +154,20 @@ class NameNodeBudgetsTest implements NameNodeBudgets.Timer {
   }
 
   @Test
+  void exemptWorkNeverWaitsAndLaterWorkRepaysItsCalls() {
+    AtomicInteger waiting = submit(etl, 30, 1);
+    Runnable endExemption = etl.exemptFromBudget();
+    assertThat(submit(etl, 90, 1)).hasValue(90);
+    assertThat(waiting).hasValue(30);
+    endExemption.run();
+    AtomicInteger later = submit(etl, 1, 1);
+    advance(9 * SECOND);
+    assertThat(later).hasValue(0);
+    advance(2 * SECOND);
+    assertThat(later).hasValue(1);
+  }
+
+  @Test
   void changedBudgetAppliesToWaitingTasks() {
     AtomicInteger done = submit(etl, 1000, 1);
     budgets.setBudget("etl", new NameNodeBudget(100, 20));

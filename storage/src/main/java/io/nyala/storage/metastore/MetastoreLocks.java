@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
@@ -98,8 +99,13 @@ public final class MetastoreLocks implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final Map<Long, HeldLock> heldLocks = new ConcurrentHashMap<>();
 
-  /** A lock of this process, with the thread that took it and the time of its last confirmation. */
-  private record HeldLock(Thread thread, String tableNames, long confirmedNanos) {}
+  /**
+   * A lock of this process, with the thread that took it and the time of its last confirmation.
+   *
+   * @param endBudgetExemption see {@link CostMeter#exemptFromBudget}
+   */
+  private record HeldLock(
+      Thread thread, String tableNames, long confirmedNanos, Runnable endBudgetExemption) {}
 
   /** Whether {@link #releaseLocksOfPreviousRun} has completed; guarded by this. */
   private boolean hasReleasedLocksOfPreviousRun;
@@ -187,7 +193,9 @@ public final class MetastoreLocks implements AutoCloseable {
                 + ", because its coordinator sent no heartbeat for too long. Run the "
                 + "statement again");
       }
-      heldLocks.replace(entry.getKey(), new HeldLock(held.thread(), held.tableNames(), sentNanos));
+      heldLocks.replace(
+          entry.getKey(),
+          new HeldLock(held.thread(), held.tableNames(), sentNanos, held.endBudgetExemption()));
     }
     return true;
   }
@@ -249,7 +257,12 @@ public final class MetastoreLocks implements AutoCloseable {
     long requestedNanos = nanoTime.getAsLong();
     LockResponse response = requestLockCancellably(tables, tableNames, queryId, cancellation);
     long lock = response.getLockid();
-    heldLocks.put(lock, new HeldLock(Thread.currentThread(), tableNames, requestedNanos));
+    boolean blocksWriters =
+        tables.containsValue(TableLock.EXCLUSIVE)
+            || tables.containsValue(TableLock.EXCLUSIVE_WRITE);
+    Runnable endBudgetExemption = blocksWriters ? CostMeter.current().exemptFromBudget() : () -> {};
+    heldLocks.put(
+        lock, new HeldLock(Thread.currentThread(), tableNames, requestedNanos, endBudgetExemption));
     try {
       awaitGrant(
           tableNames, lock, response.getState(), cancellation, LockWait.startingNow(timeoutMillis));
@@ -479,7 +492,10 @@ public final class MetastoreLocks implements AutoCloseable {
     if (lock == 0) {
       return;
     }
-    heldLocks.remove(lock);
+    HeldLock held = heldLocks.remove(lock);
+    if (held != null) {
+      held.endBudgetExemption().run();
+    }
     try {
       releaseExecutor.submit(() -> unlock(lock)).get(RELEASE_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {

@@ -1,6 +1,7 @@
 package io.nyala.storage.metastore;
 
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.cost.CostMeter;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.process.DaemonThreads;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -193,6 +195,11 @@ public final class WriterTransactions implements AutoCloseable {
      */
     private volatile boolean isCommitting;
 
+    /**
+     * One action for each lock that blocks other writers; see {@link CostMeter#exemptFromBudget}.
+     */
+    private final List<Runnable> endBudgetExemptions = new CopyOnWriteArrayList<>();
+
     private Transaction(long id, String queryId, String tableNamesForMessages) {
       this.id = id;
       this.queryId = queryId;
@@ -237,6 +244,9 @@ public final class WriterTransactions implements AutoCloseable {
             tableNamesForMessages, response.getLockid(), response.getState(), cancellation, wait);
       } catch (NyalaException e) {
         throw e.getCause() instanceof NoSuchLockException ? abortedError(e) : translateError(e);
+      }
+      if (targets.stream().anyMatch(target -> target.operation() != WriteOperation.INSERT)) {
+        endBudgetExemptions.add(CostMeter.current().exemptFromBudget());
       }
       return response.getLockid();
     }
@@ -314,6 +324,7 @@ public final class WriterTransactions implements AutoCloseable {
       isCommitting = true;
       run("commit the write to " + tableNamesForMessages, c -> c.commit_txn(request));
       openTransactions.remove(this);
+      endBudgetExemptions.forEach(Runnable::run);
     }
 
     /**
@@ -321,6 +332,7 @@ public final class WriterTransactions implements AutoCloseable {
      * aborts the transaction after {@code hive.txn.timeout}.
      */
     public void abort() {
+      endBudgetExemptions.forEach(Runnable::run);
       if (!openTransactions.remove(this)) {
         return;
       }

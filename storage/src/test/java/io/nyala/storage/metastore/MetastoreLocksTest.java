@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nyala.spi.catalog.TableName;
+import io.nyala.spi.cost.CostMeter;
+import io.nyala.spi.cost.IoCounters;
+import io.nyala.spi.cost.NameNodeBudget;
+import io.nyala.spi.cost.NameNodeBudgets;
 import io.nyala.spi.error.ErrorCode;
 import io.nyala.spi.error.NyalaException;
 import io.nyala.spi.session.CancellationToken;
+import io.nyala.storage.metastore.WriterTransactions.LockTarget;
+import io.nyala.storage.metastore.WriterTransactions.WriteOperation;
 import io.nyala.storage.metastore.client.MetastoreClient;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.hadoop.hive.metastore.api.OpenTxnRequest;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +48,41 @@ class MetastoreLocksTest {
         assertThat(locks.isHolderAlive(5)).isTrue();
         metastore.expire(5);
         assertThat(locks.isHolderAlive(5)).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void onlyTheHolderOfAnExclusiveLockSkipsTheNameNodeBudget() throws Exception {
+    NameNodeBudgets budgets = new NameNodeBudgets(NameNodeBudgets.Timer.SYSTEM);
+    budgets.setBudget("etl", new NameNodeBudget(1, 1));
+    CancellationToken token = new CancellationToken();
+    CostMeter meter =
+        new CostMeter(IoCounters.NONE, budgets.gateFor(() -> "etl", token), cost -> {}, cost -> {});
+    IntStream.range(0, 10_000).forEach(call -> meter.countNameNodeCall());
+    TableName table = new TableName("default", "t");
+    try (InMemoryMetastore metastore = new InMemoryMetastore("file:/none");
+        MetastoreClient client = metastore.connect();
+        MetastoreLocks locks = locks(client, "one");
+        WriterTransactions writers = new WriterTransactions(client, locks, "nyala", "one")) {
+      for (TableLock type : TableLock.values()) {
+        long lock = meter.call(() -> locks.acquire(Map.of(table, type), "q", token, 0));
+        assertThat(meter.isWithinBudget())
+            .as("%s", type)
+            .isEqualTo(type.name().startsWith("EXCLUSIVE"));
+        locks.release(lock);
+        assertThat(meter.isWithinBudget()).isFalse();
+      }
+      for (WriteOperation operation : WriteOperation.values()) {
+        WriterTransactions.Transaction transaction = writers.open("q", "t");
+        List<LockTarget> targets = List.of(new LockTarget(table, "", false, operation));
+        var unused =
+            meter.call(() -> transaction.lock(targets, token, LockWait.startingNow(60_000)));
+        assertThat(meter.isWithinBudget())
+            .as("%s", operation)
+            .isEqualTo(operation != WriteOperation.INSERT);
+        transaction.abort();
+        assertThat(meter.isWithinBudget()).isFalse();
       }
     }
   }
