@@ -285,17 +285,20 @@ final class TableWrites {
   }
 
   private static TableSnapshot loadCreatedTable(Catalog catalog, TableName name) {
-    return catalog
-        .openSnapshot()
-        .table(name)
-        .orElseThrow(
-            () ->
-                new NyalaException(
-                    ErrorCode.METASTORE_ERROR,
-                    "Cannot write to the new table "
-                        + name
-                        + ": it was dropped right after this statement created it. Run the"
-                        + " statement again"));
+    QuerySnapshot snapshot = catalog.openSnapshot();
+    try {
+      return snapshot.table(name).orElseThrow(() -> droppedAfterCreationError(name));
+    } finally {
+      snapshot.end();
+    }
+  }
+
+  private static NyalaException droppedAfterCreationError(TableName name) {
+    return new NyalaException(
+        ErrorCode.METASTORE_ERROR,
+        "Cannot write to the new table "
+            + name
+            + ": it was dropped right after this statement created it. Run the statement again");
   }
 
   static CompiledStatement retryableStatement(PrivilegeCheck privilegeCheck, Action action) {

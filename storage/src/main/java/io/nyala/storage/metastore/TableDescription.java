@@ -32,6 +32,11 @@ public final class TableDescription {
     return table.getCreateTime();
   }
 
+  /** Returns whether the owner is a USER, a ROLE or a GROUP. */
+  public String ownerType() {
+    return table.getOwnerType() == null ? "USER" : table.getOwnerType().name();
+  }
+
   /** Returns the query of a view as its creator wrote it; empty for other tables. */
   public String originalQuery() {
     return table.getViewOriginalText() == null ? "" : table.getViewOriginalText();

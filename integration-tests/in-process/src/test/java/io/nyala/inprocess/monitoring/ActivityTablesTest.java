@@ -305,4 +305,14 @@ final class ActivityTablesTest {
   void nobodyChangesTheTables(String sql) {
     assertThat(server.ask(ADMIN, sql).error()).contains("Permission denied");
   }
+
+  @Test
+  void describeShowsTheKindOfOwner() {
+    server.rows(ADMIN, "create table of_role (id int)");
+    assertThat(server.rows(ADMIN, "describe formatted of_role"))
+        .containsPattern("OwnerType: *, USER");
+    server.rows(ADMIN, "alter table of_role set owner role auditors");
+    assertThat(server.rows(ADMIN, "describe formatted of_role"))
+        .containsPattern("OwnerType: *, ROLE");
+  }
 }

@@ -183,6 +183,21 @@ final class QueryProfilesTest {
   }
 
   @Test
+  void smallFilesInAThousandPartitionsAreNotWorthAMerge() throws IOException {
+    admin.run("create table slices (id int, word string) partitioned by (p int)");
+    for (int p = 0; p < 1_000; p++) {
+      Path partition = Files.createDirectories(server.location("slices").resolve("p=" + p));
+      Files.writeString(partition.resolve("part-0"), p + "\u0001word\n");
+    }
+    admin.run("msck repair table slices");
+
+    Advice advice = onlyAdvice(admin.run("select max(word) from slices"), "SMALL_PARTITIONS");
+    assertThat(advice.toString()).contains("default.slices", "1,000 partitions");
+    assertThat(advice.statement()).isEmpty();
+    assertThat(admin.run("select max(word) from slices where p < 100").advice()).isEmpty();
+  }
+
+  @Test
   void analyzeEndsTheAdviceOnMissingAndStaleStatistics() throws IOException {
     String join = "select count(*) from big b left join small s on b.id = s.id where s.id is null";
     admin.run("create table big (id int, word string)", "analyze table big compute statistics");

@@ -115,8 +115,14 @@ final class TransactionalConversion {
     String hdfsUser = context.hdfsUser(table.name());
     HdfsAccess hdfs = storage.hdfs().as(hdfsUser);
     QuerySnapshot snapshot = storage.catalog().openSnapshot(TemporaryNames.INTERNAL, hdfsUser);
-    List<PartitionSnapshot> partitions = snapshot.partitions(table);
-    List<List<DataFile>> files = snapshot.files(table, partitions);
+    List<PartitionSnapshot> partitions;
+    List<List<DataFile>> files;
+    try {
+      partitions = snapshot.partitions(table);
+      files = snapshot.files(table, partitions);
+    } finally {
+      snapshot.end();
+    }
     Map<Path, Path> renames = new LinkedHashMap<>();
     for (int i = 0; i < partitions.size(); i++) {
       requireConvertible(table, partitions.get(i), files.get(i), hdfs);

@@ -325,10 +325,10 @@ final class DescribeStatements {
     details.addHeading("# Detailed Table Information");
     details.addProperty(
         "Database", context.session().temporaryTables().userVisibleName(table.name()).database());
-    details.addProperty("OwnerType", "USER");
+    TableDescription description = loadDescription(table);
+    details.addProperty("OwnerType", description.ownerType());
     details.addProperty("Owner", table.owner());
-    details.addProperty(
-        "CreateTime", formatTime(Long.toString(loadDescription(table).createdAtSeconds())));
+    details.addProperty("CreateTime", formatTime(Long.toString(description.createdAtSeconds())));
     details.addProperty("LastAccessTime", "UNKNOWN");
     details.addProperty("Retention", "0");
     if (!table.isView()) {
