@@ -76,13 +76,14 @@ class MetastoreLocksTest {
       for (WriteOperation operation : WriteOperation.values()) {
         WriterTransactions.Transaction transaction = writers.open("q", "t");
         List<LockTarget> targets = List.of(new LockTarget(table, "", false, operation));
-        var unused =
+        long lock =
             meter.call(() -> transaction.lock(targets, token, LockWait.startingNow(60_000)));
         assertThat(meter.isWithinBudget())
             .as("%s", operation)
             .isEqualTo(operation != WriteOperation.INSERT);
         transaction.abort();
         assertThat(meter.isWithinBudget()).isFalse();
+        locks.release(lock); // This metastore does not release the locks of an aborted transaction.
       }
     }
   }
