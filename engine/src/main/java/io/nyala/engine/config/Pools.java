@@ -39,13 +39,12 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
           Optional.of(""),
           "",
           "name=weight, weights from 1 to " + MAX_WEIGHT,
-          "Resource pools with their weights, as in etl=1,analysts=4. Each pool is named"
-              + " after a user or a group. The query slots (nyala.engine.queries.concurrent)"
-              + " and the time of the executors' worker threads are divided among the pools in"
-              + " proportion to their weights. A query belongs to the first pool that is named"
-              + " after the query's user or one of the user's groups. A user who matches no"
-              + " pool gets a separate pool of weight 1. Set this key on coordinators and"
-              + " executors.",
+          "Simple resource pools that have only a weight, as in etl=1,analysts=4. Each pool is named"
+              + " after a user or a group. This key applies only to a statement that matches no rule"
+              + " of the pool definition (nyala.pools.file or REST). Such a statement belongs to the"
+              + " first pool that is named after its user or one of the user's groups, and otherwise"
+              + " to a personal pool of weight 1. If the pool definition has a pool of the same name,"
+              + " that pool's share and limits apply. Set this key on coordinators and executors.",
           Pools::parse);
 
   /**
@@ -56,7 +55,8 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
       ConfigKey.string(
           "nyala.http.administrators",
           "admin",
-          "Short names of the users who can see the queries of all users, comma-separated. An"
+          "Short names of the users who can see the queries, pools and costs of all users and change"
+              + " the pool definition, comma-separated. An"
               + " overloaded coordinator keeps some connections, sessions, threads and query"
               + " slots for these users.");
 

@@ -1,5 +1,7 @@
 package io.nyala.engine.profile;
 
+import static io.nyala.spi.memory.ByteCounts.formatBytes;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -229,9 +231,7 @@ public record QueryProfile(
           RACK_LOCAL_BYTES,
           OFF_SWITCH_BYTES,
           CACHED_BYTES ->
-          value < 1 << 20
-              ? String.format(Locale.ROOT, "%.1f KiB", value / 1024.0)
-              : String.format(Locale.ROOT, "%.1f MiB", value / 1048576.0);
+          formatBytes(value);
       case INPUT_ROWS,
           OUTPUT_ROWS,
           BATCHES,

@@ -1,6 +1,7 @@
 package io.nyala.server.health;
 
 import static io.nyala.server.health.BlockAdvice.count;
+import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.server.health.TableHealth.Finding;
 import io.nyala.server.health.TableHealth.Kind;
@@ -10,7 +11,6 @@ import io.nyala.storage.health.FileMergeAdvice;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -67,9 +67,9 @@ final class SmallFiles {
         count(files, "file")
             + (table.isPartitioned() ? " in " + count(partitionsToMerge.size(), "partition") : "")
             + " are smaller than "
-            + formatSize(smallFileBytes)
+            + formatBytes(smallFileBytes)
             + "; their average size is "
-            + formatSize(bytes / files)
+            + formatBytes(bytes / files)
             + ". Small files slow down queries and fill the NameNode's heap. ";
     boolean namesPartition =
         table.isPartitioned()
@@ -84,14 +84,5 @@ final class SmallFiles {
             ? "Merge them, beginning with the partition that has the most."
             : merge.remedy();
     return Optional.of(new Finding(Kind.SMALL_FILES, files, problem + remedy, merge.sql()));
-  }
-
-  private static String formatSize(long bytes) {
-    if (bytes < 1_000) {
-      return count(bytes, "byte");
-    }
-    return bytes < 1_000_000
-        ? String.format(Locale.ROOT, "%.1f kB", bytes / 1e3)
-        : String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
   }
 }

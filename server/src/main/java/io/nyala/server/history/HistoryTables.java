@@ -1,11 +1,12 @@
 package io.nyala.server.history;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.security.audit.StatementRecording;
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.history.HistoryReader.SegmentState;
 import io.nyala.server.history.HistorySegment.Part;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.metastore.client.SystemTables.PartitionContent;
 import io.nyala.storage.metastore.client.SystemTables.RowRule;
 import io.nyala.storage.metastore.client.SystemTables.Rows;
@@ -101,10 +102,6 @@ public final class HistoryTables {
 
   public HistoryTables(QueryHistory history) {
     this.history = history;
-  }
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
   }
 
   /**

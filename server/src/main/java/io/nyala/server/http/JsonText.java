@@ -1,114 +1,100 @@
 package io.nyala.server.http;
 
-import java.lang.reflect.Method;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.io.IOException;
 import java.lang.reflect.RecordComponent;
-import java.util.Collection;
-import java.util.HexFormat;
-import java.util.Iterator;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes maps, records, collections, strings, numbers and booleans as JSON. Null, an empty Optional
- * and a number that is not finite become {@code null}. Other objects are written as strings.
+ * and a number that is not finite become {@code null}. Times and durations are written as strings.
+ * The text contains no characters that have a meaning in HTML.
  */
 public final class JsonText {
-  /** The accessor methods of each record class, in the order of its components. */
-  private static final ClassValue<List<Method>> ACCESSORS =
-      new ClassValue<>() {
-        @Override
-        protected List<Method> computeValue(Class<?> type) {
-          List<Method> accessors =
-              Stream.of(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
-          accessors.forEach(accessor -> accessor.setAccessible(true));
-          return accessors;
-        }
-      };
-
-  private final StringBuilder out = new StringBuilder();
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          // The annotations of a record describe its stored form, which leaves out null values.
+          .disable(MapperFeature.USE_ANNOTATIONS)
+          .addModule(
+              new SimpleModule()
+                  .addSerializer(Optional.class, new NullIfAbsent())
+                  .addSerializer(OptionalLong.class, new NullIfAbsent())
+                  .addSerializer(Double.class, new NullIfAbsent())
+                  .addSerializer(double.class, new NullIfAbsent())
+                  .addSerializer(TemporalAccessor.class, ToStringSerializer.instance)
+                  .addSerializer(TemporalAmount.class, ToStringSerializer.instance)
+                  .setSerializerModifier(new OnlyRecordComponents()))
+          .build();
 
   private JsonText() {}
 
+  /**
+   * Returns the JSON text of a value.
+   *
+   * @throws IllegalArgumentException if the value contains an object of another class
+   */
   public static String of(Object value) {
-    JsonText text = new JsonText();
-    text.write(value);
-    return text.out.toString();
-  }
-
-  private void write(@Nullable Object value) {
-    if (value == null
-        || (value instanceof Number number && !Double.isFinite(number.doubleValue()))) {
-      out.append("null");
-    } else if (value instanceof Optional<?> optional) {
-      write(optional.orElse(null));
-    } else if (value instanceof OptionalLong optional) {
-      write(optional.isPresent() ? optional.getAsLong() : null);
-    } else if (value instanceof Record fields) {
-      writeRecord(fields);
-    } else if (value instanceof Map<?, ?> map) {
-      out.append('{');
-      Iterator<? extends Map.Entry<?, ?>> entries = map.entrySet().iterator();
-      while (entries.hasNext()) {
-        Map.Entry<?, ?> entry = entries.next();
-        writeQuoted(String.valueOf(entry.getKey()));
-        out.append(':');
-        write(entry.getValue());
-        out.append(entries.hasNext() ? "," : "");
-      }
-      out.append('}');
-    } else if (value instanceof Collection<?> items) {
-      out.append('[');
-      Iterator<?> iterator = items.iterator();
-      while (iterator.hasNext()) {
-        write(iterator.next());
-        out.append(iterator.hasNext() ? "," : "");
-      }
-      out.append(']');
-    } else if (value instanceof Number || value instanceof Boolean) {
-      out.append(value);
-    } else {
-      writeQuoted(String.valueOf(value));
+    try {
+      // In JSON, these three characters can occur only inside strings.
+      return MAPPER
+          .writeValueAsString(value)
+          .replace("<", "\\u003c")
+          .replace(">", "\\u003e")
+          .replace("&", "\\u0026");
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("Cannot write a " + value.getClass() + " as JSON", e);
     }
   }
 
-  private void writeRecord(Record fields) {
-    out.append('{');
-    Iterator<Method> accessors = ACCESSORS.get(fields.getClass()).iterator();
-    while (accessors.hasNext()) {
-      Method accessor = accessors.next();
-      writeQuoted(accessor.getName());
-      out.append(':');
-      try {
-        write(accessor.invoke(fields));
-      } catch (ReflectiveOperationException e) {
-        throw new LinkageError("Cannot call " + accessor, e);
+  private static final class NullIfAbsent extends JsonSerializer<Object> {
+    @Override
+    public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      if (value instanceof Optional<?> optional && optional.isPresent()) {
+        provider.defaultSerializeValue(optional.get(), out);
+      } else if (value instanceof OptionalLong optional && optional.isPresent()) {
+        out.writeNumber(optional.getAsLong());
+      } else if (value instanceof Double number && Double.isFinite(number)) {
+        out.writeNumber(number);
+      } else {
+        out.writeNull();
       }
-      out.append(accessors.hasNext() ? "," : "");
     }
-    out.append('}');
   }
 
-  private void writeQuoted(String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"', '\\' -> out.append('\\').append(c);
-        case '\n' -> out.append("\\n");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < ' ' || c == '<' || c == '>' || c == '&') {
-            out.append("\\u").append(HexFormat.of().toHexDigits(c));
-          } else {
-            out.append(c);
-          }
+  /** Ignores getters, so that a new method of a class never adds a member to a response. */
+  private static final class OnlyRecordComponents extends BeanSerializerModifier {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public List<BeanPropertyWriter> changeProperties(
+        SerializationConfig config, BeanDescription bean, List<BeanPropertyWriter> properties) {
+      List<BeanPropertyWriter> kept = new ArrayList<>();
+      if (bean.isRecordType()) {
+        for (RecordComponent component : bean.getBeanClass().getRecordComponents()) {
+          properties.stream()
+              .filter(property -> property.getName().equals(component.getName()))
+              .forEach(kept::add);
         }
       }
+      return kept;
     }
-    out.append('"');
   }
 }

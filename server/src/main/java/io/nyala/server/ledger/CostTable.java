@@ -1,5 +1,6 @@
 package io.nyala.server.ledger;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
 import static java.util.Comparator.comparing;
 
 import io.nyala.semantics.json.JsonWriter;
@@ -13,7 +14,6 @@ import io.nyala.spi.security.AccessContext;
 import io.nyala.spi.security.AccessControl;
 import io.nyala.spi.security.SecurableObject.TableObject;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.metastore.client.SystemTables;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,10 +43,6 @@ public final class CostTable {
           column("budget_wait_seconds", "double", "time spent waiting for the NameNode budget"));
 
   private CostTable() {}
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
 
   /**
    * Registers the table. Users who are not administrators see only their own rows. They do not see

@@ -1,9 +1,9 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.bytes;
 import static io.nyala.server.profile.Figures.count;
 import static io.nyala.server.profile.Figures.percent;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
+import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.engine.operator.join.JoinProperties;
 import io.nyala.server.profile.ProfileDocument.Advice;
@@ -186,7 +186,7 @@ final class OperatorAdvice {
         new Advice(
             "SPILL",
             "The %s node did not fit in memory, and wrote %s to disk."
-                .formatted(node.operator(), bytes(node.usage().spilledBytes())),
+                .formatted(node.operator(), formatBytes(node.usage().spilledBytes())),
             remedy
                 + " If the session has its own memory limit, the statement below removes that"
                 + " limit.",

@@ -1,9 +1,9 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.bytes;
 import static io.nyala.server.profile.Figures.count;
 import static io.nyala.server.profile.Figures.percent;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
+import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.planner.plan.PlannedScan;
 import io.nyala.server.profile.ProfileDocument.Advice;
@@ -49,7 +49,7 @@ final class ScanAdvice {
     TableSnapshot table = planned.table();
     String title =
         "The scan of %s reads %s small files of %s on average."
-            .formatted(scan.table(), count(scan.files()), bytes(scan.bytes() / scan.files()));
+            .formatted(scan.table(), count(scan.files()), formatBytes(scan.bytes() / scan.files()));
     String cost = "Opening these files takes longer than reading their bytes. ";
     long buckets = table.buckets().map(BucketSpec::count).orElse(1);
     // A merge combines only files of the same partition and bucket, so it helps only if a partition
@@ -107,9 +107,9 @@ final class ScanAdvice {
         new Advice(
             "REMOTE_READS",
             "The scan of %s read %s of its data (%s) from other hosts."
-                .formatted(scan.table(), percent((double) remote / all), bytes(remote)),
+                .formatted(scan.table(), percent((double) remote / all), formatBytes(remote)),
             "Of these bytes, up to "
-                + bytes(Math.min(remote, usage.offSwitchBytes()))
+                + formatBytes(Math.min(remote, usage.offSwitchBytes()))
                 + " came from another rack. An executor reads fastest from the DataNode on its own"
                 + " host. Ask an administrator to check that each DataNode has an executor, and"
                 + " that the table's blocks have all their replicas.",

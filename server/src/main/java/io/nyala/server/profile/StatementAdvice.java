@@ -1,7 +1,7 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.bytes;
 import static io.nyala.server.profile.Figures.seconds;
+import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.server.profile.ProfileDocument.Advice;
 import io.nyala.server.profile.ProfileDocument.Node;
@@ -123,7 +123,7 @@ final class StatementAdvice {
                 .map(
                     node ->
                         " Its largest operator, %s, held %s."
-                            .formatted(node.operator(), bytes(memoryOf(node))))
+                            .formatted(node.operator(), formatBytes(memoryOf(node))))
                 .orElse(""),
         "Read fewer rows or columns, and avoid collect_list or collect_set on very large groups."
             + " If the session has its own memory limit, the statement below removes that limit."

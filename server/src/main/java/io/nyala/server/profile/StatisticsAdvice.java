@@ -1,8 +1,8 @@
 package io.nyala.server.profile;
 
-import static io.nyala.server.profile.Figures.bytes;
 import static io.nyala.server.profile.Figures.count;
 import static io.nyala.spi.catalog.Identifiers.quoteName;
+import static io.nyala.spi.memory.ByteCounts.formatBytes;
 
 import io.nyala.planner.plan.PlannedScan;
 import io.nyala.planner.plan.PlannedScan.KnownStatistics;
@@ -65,7 +65,7 @@ final class StatisticsAdvice {
       title = "The statistics of " + scan.table() + " are out of date.";
       finding =
           "The statistics record %s rows, but the scan returned %s rows from files of %s."
-              .formatted(count(known.rows().getAsLong()), count(rows), bytes(scan.bytes()));
+              .formatted(count(known.rows().getAsLong()), count(rows), formatBytes(scan.bytes()));
     } else if (known.lacksColumnStatistics() && rows >= MIN_ROWS && isMisestimated(join)) {
       title = "The column statistics of " + scan.table() + " are missing.";
       finding =

@@ -1,6 +1,7 @@
 package io.nyala.server.replay;
 
 import io.nyala.server.ddl.inspect.ViewTextVisibility;
+import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.replay.BundledTable.Field;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.BucketSpec;
@@ -83,7 +84,7 @@ final class TableCapture {
     return new BundledTable(
         table.name().database(),
         table.name().table(),
-        formatOf(table).toLowerCase(Locale.ROOT),
+        table.isView() ? "view" : VisibleTables.formatOf(table).toLowerCase(Locale.ROOT),
         table.transactionalType().name().toLowerCase(Locale.ROOT),
         table.isView() ? table.viewText().orElse("") : null,
         fields,
@@ -137,13 +138,6 @@ final class TableCapture {
     return buckets.columns().stream().allMatch(column -> context.mayDescribe(table, column))
         && buckets.sortColumns().stream()
             .allMatch(column -> context.mayDescribe(table, column.name()));
-  }
-
-  private static String formatOf(TableSnapshot table) {
-    if (table.isView() || table.isIceberg()) {
-      return table.isView() ? "view" : "iceberg";
-    }
-    return table.remoteKind().map(Enum::name).orElse(table.storage().kind().name());
   }
 
   private static @Nullable Long orNull(OptionalLong figure) {

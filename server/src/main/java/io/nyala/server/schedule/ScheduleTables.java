@@ -1,9 +1,10 @@
 package io.nyala.server.schedule;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.InformationSchema;
-import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.metastore.ScheduledQueryStore.StoredSchedule;
 import io.nyala.storage.metastore.client.SystemTables;
 import io.nyala.storage.metastore.client.SystemTables.Rows;
@@ -132,9 +133,5 @@ public final class ScheduleTables {
       row.put(columns.get(i).name(), values[i]);
     }
     return JsonWriter.write(row);
-  }
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
   }
 }

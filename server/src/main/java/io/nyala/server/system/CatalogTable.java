@@ -1,6 +1,9 @@
 package io.nyala.server.system;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.server.ddl.inspect.PartitionTotals;
+import io.nyala.server.ddl.inspect.VisibleTables;
 import io.nyala.server.statement.StatementContext;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.catalog.TableName;
@@ -8,7 +11,6 @@ import io.nyala.spi.catalog.TableSnapshot;
 import io.nyala.spi.security.AccessAction;
 import io.nyala.spi.security.AccessRequest;
 import io.nyala.spi.security.SecurableObject.TableObject;
-import io.nyala.spi.type.TypeNameParser;
 import io.nyala.storage.metastore.MetastoreCatalog;
 import io.nyala.storage.metastore.model.TableSummary;
 import java.util.ArrayList;
@@ -65,10 +67,6 @@ final class CatalogTable {
 
   private CatalogTable() {}
 
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
-
   /**
    * Returns the rows for the user of {@code context}. Blocks on the metastore.
    *
@@ -121,7 +119,7 @@ final class CatalogTable {
     if (table.isView()) {
       return;
     }
-    row.put("format", formatOf(table).toLowerCase(Locale.ROOT));
+    row.put("format", VisibleTables.formatOf(table).toLowerCase(Locale.ROOT));
     row.put("transactional", table.transactionalType().name().toLowerCase(Locale.ROOT));
     if (!context.mayReadAllData(table)) {
       return;
@@ -140,13 +138,6 @@ final class CatalogTable {
             }
           });
     }
-  }
-
-  private static String formatOf(TableSnapshot table) {
-    if (table.isIceberg()) {
-      return "iceberg";
-    }
-    return table.remoteKind().map(Enum::name).orElse(table.storage().kind().name());
   }
 
   private static List<String> visibleNames(

@@ -1,10 +1,11 @@
 package io.nyala.server.system;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.engine.cluster.ExecutorNode;
 import io.nyala.engine.cluster.RegisteredExecutor;
 import io.nyala.engine.profile.ExecutorUsage;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.type.TypeNameParser;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,10 +47,6 @@ public record ExecutorTable(
           column("gc_ms", "bigint", "time of garbage collections since the process started"));
 
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
 
   /** Returns the rows. Blocks until all executors have answered, or for two seconds. */
   List<Map<String, Object>> rows() {

@@ -1,8 +1,9 @@
 package io.nyala.server.system;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.server.session.Session;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.type.TypeNameParser;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -32,10 +33,6 @@ final class SessionTable {
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
   private SessionTable() {}
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
 
   static Map<String, Object> row(Session session) {
     Map<String, Object> row = new LinkedHashMap<>();

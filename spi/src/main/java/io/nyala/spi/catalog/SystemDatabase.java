@@ -1,5 +1,6 @@
 package io.nyala.spi.catalog;
 
+import io.nyala.spi.type.TypeNameParser;
 import java.util.Locale;
 
 /**
@@ -15,5 +16,10 @@ public final class SystemDatabase {
   /** Returns whether the name is that of the system database, ignoring case. */
   public static boolean isSystemDatabase(String database) {
     return database.toLowerCase(Locale.ROOT).equals(NAME);
+  }
+
+  /** Declares a column of a system table, with a type name such as {@code array<string>}. */
+  public static Column column(String name, String type, String comment) {
+    return new Column(name, TypeNameParser.parse(type), comment);
   }
 }

@@ -1,8 +1,9 @@
 package io.nyala.security.audit;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.type.DataType;
-import io.nyala.spi.type.TypeNameParser;
 import java.util.List;
 
 /** Defines the columns of {@code sys.audit}. Each row of this table is one audit record. */
@@ -44,8 +45,4 @@ public final class AuditTable {
   public static final Column DAY = new Column("day", DataType.DATE, "date of the event, in UTC");
 
   private AuditTable() {}
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
 }

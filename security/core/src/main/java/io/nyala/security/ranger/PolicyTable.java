@@ -1,9 +1,10 @@
 package io.nyala.security.ranger;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.security.ranger.policy.PolicyMacros;
 import io.nyala.security.ranger.policy.PolicySet;
 import io.nyala.spi.catalog.Column;
-import io.nyala.spi.type.TypeNameParser;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -63,10 +64,6 @@ public final class PolicyTable {
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
   private PolicyTable() {}
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
 
   /**
    * Returns the rows. Values are keyed by the names of {@link #COLUMNS} and are strings, numbers,

@@ -213,7 +213,8 @@ public final class VisibleTables {
         query);
   }
 
-  private static String formatOf(TableSnapshot table) {
+  /** Returns ICEBERG, the kind of a remote server, or the file format. Empty for a view. */
+  public static String formatOf(TableSnapshot table) {
     if (table.isView() || table.isIceberg()) {
       return table.isView() ? "" : "ICEBERG";
     }

@@ -1,5 +1,7 @@
 package io.nyala.server.workload.control;
 
+import static io.nyala.spi.catalog.SystemDatabase.column;
+
 import io.nyala.semantics.json.JsonWriter;
 import io.nyala.server.workload.admission.PoolOccupancy;
 import io.nyala.server.workload.admission.PoolQueues;
@@ -9,7 +11,6 @@ import io.nyala.server.workload.pool.PoolLimit;
 import io.nyala.server.workload.pool.ResourcePool;
 import io.nyala.spi.catalog.Column;
 import io.nyala.spi.security.UserIdentity;
-import io.nyala.spi.type.TypeNameParser;
 import io.nyala.spi.workload.FairSlotQueue.PoolLoad;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,10 +46,6 @@ public record PoolReport(
    *     only
    */
   private record QueryCounts(int running, int queued, String scope) {}
-
-  private static Column column(String name, String type, String comment) {
-    return new Column(name, TypeNameParser.parse(type), comment);
-  }
 
   private QueryCounts countsOf(ResourcePool pool, Map<String, PoolLoad> loads) {
     if (pool.usesSharedQueue()) {
