@@ -128,6 +128,39 @@ final class WebInterfaceTest {
   }
 
   @Test
+  void aRowFilterOnTheHistoryClosesThePagesAndTheStatusApi() throws Exception {
+    String policy = "web filter on queries";
+    List<String> paths =
+        List.of(
+            "/api/ui/queries",
+            "/api/v1/queries",
+            "/api/v1/queries/q/profile",
+            "/api/ui/table/users?database=tpch&table=nation");
+    PolicyLab.policies()
+        .apply(PolicyText.rowFilter(policy, "sys", "queries", "alice", "state = 'FAILED'"));
+    try {
+      awaitStatus("alice", paths.get(0), 403);
+      for (String path : paths) {
+        HttpResponse<String> response = send("alice", "GET", path);
+        assertThat(response.statusCode()).as(path).isEqualTo(403);
+        assertThat(response.body()).contains("sys.queries");
+      }
+      assertThat(get("admin", "/api/v1/queries").isArray()).isTrue();
+    } finally {
+      PolicyLab.policies().delete(policy);
+      awaitStatus("alice", paths.get(0), 200);
+    }
+  }
+
+  private void awaitStatus(String user, String path, int status) throws Exception {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    while (send(user, "GET", path).statusCode() != status) {
+      assertThat(System.nanoTime()).as("waiting for status %d", status).isLessThan(deadline);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+  }
+
+  @Test
   void onlyTheOwnerOrAnAdministratorCanCancelAQuery() throws Exception {
     try (Connection alice = TestSandbox.connect("alice");
         Statement statement = alice.createStatement()) {
@@ -195,6 +228,10 @@ final class WebInterfaceTest {
       browser.tabTo("#check-health");
       browser.press("Enter");
       browser.await("document.body.innerText.includes('Size without replicas')");
+
+      browser.value("location.hash = '#pools'");
+      browser.await("document.body.dataset.page === 'pools'");
+      assertThat(browser.text()).contains("Your waiting queries");
 
       browser.value("location.hash = '#table/travel/airports'");
       browser.await("document.body.dataset.page === 'error'");
