@@ -9,7 +9,7 @@
   </parent>
   <artifactId>nyala-jdbc</artifactId>
   <name>Nyala :: JDBC driver</name>
-  <description>One jar; depends on none of our modules and brings its libraries under its own package names.</description>
+  <description>The JDBC driver of the SQL server Nyala: one jar that contains its libraries under its own package names.</description>
   <properties>
     <maven.compiler.release>11</maven.compiler.release>
   </properties>
@@ -56,6 +56,10 @@
               </relocations>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <!-- Thrift and SLF4J use this name for different licences, and the jar is handed out alone -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
               </transformers>
               <filters>
                 <filter>
@@ -75,4 +79,53 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- -Ppublish: adds the jars with sources and Javadoc, and a pom that needs no parent and no other artifact -->
+      <id>publish</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <!-- applications use only the package io.nyala.jdbc -->
+                  <sourceFileIncludes><include>io/nyala/jdbc/*.java</include></sourceFileIncludes>
+                  <doclint>all,-missing</doclint>
+                  <quiet>true</quiet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- runs after the shade plugin, whose reduced pom still names the parent and the libraries of the tests -->
+            <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>flatten</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <pomElements>
+                    <name>resolve</name>
+                    <description>resolve</description>
+                    <dependencies>remove</dependencies>
+                    <profiles>remove</profiles>
+                  </pomElements>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,54 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- An application that knows Nyala only as a Maven artifact. ../prove builds it and sets both properties. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>consumer</artifactId>
+  <version>1</version>
+  <properties>
+    <maven.compiler.release>11</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <repositories>
+    <repository><id>nyala</id><url>${driver.repository}</url></repository>
+  </repositories>
+  <dependencies>
+    <dependency><groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId><version>${driver.version}</version></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>compile</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration><outputDirectory>target/lib</outputDirectory><copyPom>true</copyPom></configuration>
+          </execution>
+          <execution>
+            <id>attachments</id>
+            <phase>compile</phase>
+            <goals><goal>unpack</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId><classifier>sources</classifier>
+                  <outputDirectory>target/sources</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.nyala</groupId><artifactId>nyala-jdbc</artifactId><classifier>javadoc</classifier>
+                  <outputDirectory>target/javadoc</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
