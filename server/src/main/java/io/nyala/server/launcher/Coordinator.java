@@ -49,6 +49,7 @@ import io.nyala.server.operation.OperationService;
 import io.nyala.server.operation.ShutdownNotice;
 import io.nyala.server.operation.SlowClients;
 import io.nyala.server.query.QueryDriver;
+import io.nyala.server.replay.PlannerWarmUp;
 import io.nyala.server.schedule.ScheduleRunner;
 import io.nyala.server.session.Session;
 import io.nyala.server.session.SessionLimits;
@@ -211,6 +212,10 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private void open(Duration startupTimeout) throws IOException, InterruptedException {
+    PlannerWarmUp warmUp =
+        closeOnShutdown(
+            PlannerWarmUp.start(
+                Duration.ofMillis(configuration.get(CoordinatorKeys.WARM_UP_TIME))));
     String principal = configuration.get(SecurityKeys.KERBEROS_PRINCIPAL);
     Path keytab = Path.of(configuration.get(SecurityKeys.KERBEROS_KEYTAB));
     KerberosLogin login = closeOnShutdown(KerberosLogin.initiator(principal, keytab));
@@ -440,6 +445,8 @@ public final class Coordinator implements AutoCloseable {
                 sql));
     publishPorts(execution.zooKeeper(), discovery, cluster, startupTimeout);
     cluster.acceptDrainRequests();
+    warmUp.continueUnless(
+        () -> operations.all().stream().anyMatch(each -> !each.state().isTerminal()));
   }
 
   /** Lists the kinds of work outside client sessions that a drain must stop and wait for. */

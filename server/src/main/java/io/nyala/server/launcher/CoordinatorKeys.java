@@ -149,6 +149,16 @@ public final class CoordinatorKeys {
           "Size of the plan cache. The cache lets the coordinator reuse plans for repeated queries, including queries that"
               + " differ only in constants. 0 disables the cache.");
 
+  public static final ConfigKey<Long> WARM_UP_TIME =
+      ConfigKey.longInteger(
+          "nyala.coordinator.warmup.time",
+          30_000,
+          0,
+          600_000,
+          "ms",
+          "Time after its start during which the coordinator may plan built-in queries in the background, so that"
+              + " the first real queries are planned faster. The warm-up pauses while statements run. 0 disables it.");
+
   public static final List<ConfigKey<?>> KEYS =
       List.of(
           THRIFT_PORT,
@@ -167,6 +177,7 @@ public final class CoordinatorKeys {
           RESULT_MEMORY_BYTES,
           RESULT_DISK_BYTES,
           PLAN_CACHE_BYTES,
+          WARM_UP_TIME,
           WarehouseCheck.MODE,
           WarehouseCheck.TRUSTED_GROUPS,
           WarehouseCheck.PUBLIC_DIRECTORIES);

@@ -53,28 +53,33 @@ final class BundlePlanner {
    */
   List<String> plan(
       ReplayBundle.Run run, String text, Map<String, String> settings, int executors) {
+    Origin origin =
+        new Origin(run.database(), run.queryId(), Instant.ofEpochMilli(run.startedAtMillis()));
+    return PlanPrinter.print(plan(origin, text, settings, executors), PlanPrinter.Format.FRAGMENTS)
+        .lines()
+        .toList();
+  }
+
+  /** The current database, the query id and the current time of a statement. */
+  record Origin(String database, String queryId, Instant time) {}
+
+  /** Returns the plan itself. Its scans are not authorized, so executors would refuse it. */
+  PlannedQuery plan(Origin origin, String text, Map<String, String> settings, int executors) {
     SessionSettings session = new SessionSettings().withOverrides(settings);
     Statement query = queryIn(planner.parse(text, session.parseSettings()));
     PlannerContext context =
         new PlannerContext(
-            run.database(),
-            new AccessContext(USER, run.queryId(), ""),
+            origin.database(),
+            new AccessContext(USER, origin.queryId(), ""),
             new QueryConstants(
-                run.queryId(),
-                Instant.ofEpochMilli(run.startedAtMillis()),
-                session.zone(),
-                USER.user(),
-                Set.of(),
-                0),
+                origin.queryId(), origin.time(), session.zone(), USER.user(), Set.of(), 0),
             PlanningSettings.effectiveValues(session),
             new BundleCatalog(tables),
             new WithoutPolicies());
-    PlannedQuery planned =
-        planner.plan(
-            planner.analyze(query, context),
-            context,
-            PlanningSettings.forOptimizer(session, executors));
-    return PlanPrinter.print(planned, PlanPrinter.Format.FRAGMENTS).lines().toList();
+    return planner.plan(
+        planner.analyze(query, context),
+        context,
+        PlanningSettings.forOptimizer(session, executors));
   }
 
   private static Statement queryIn(Statement statement) {

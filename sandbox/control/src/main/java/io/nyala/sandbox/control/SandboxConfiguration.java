@@ -53,6 +53,7 @@ final class SandboxConfiguration {
       // Executors refuse unknown keys, so coordinator keys go only to the coordinators.
       boolean isForCoordinators =
           key.startsWith("nyala.costs.")
+              || key.startsWith("nyala.coordinator.warmup.")
               || key.startsWith("nyala.lineage.")
               || key.startsWith("nyala.http.");
       ConfigurationFile site =
@@ -237,6 +238,8 @@ final class SandboxConfiguration {
             .set("nyala.thrift.http.zookeeper.namespace", "hiveserver2-http")
             .set("nyala.thrift.http.zookeeper.ha.namespace", "hs2ActivePassiveHA-http")
             .set("nyala.ingest.enabled", "true")
+            // The other processes of the sandbox need the processors to start.
+            .set("nyala.coordinator.warmup.time", 0)
             .set("nyala.compaction.threads", "1")
             .set("nyala.compaction.pool", "default")
             .set("nyala.policy.admin.url", "http://" + ports.address("policy-admin.http"))

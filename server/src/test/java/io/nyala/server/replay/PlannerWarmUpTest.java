@@ -1,0 +1,24 @@
+package io.nyala.server.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class PlannerWarmUpTest {
+  @Test
+  void plansEveryBuiltInQuery() throws InterruptedException {
+    try (PlannerWarmUp warmUp = new PlannerWarmUp(Duration.ofHours(1))) {
+      warmUp.continueUnless(() -> false);
+      assertThat(warmUp.run(1)).isEqualTo(PlannerWarmUp.queries().size()).isPositive();
+    }
+  }
+
+  @Test
+  void plansNoFurtherQueryWhileStatementsRunAndEndsAtItsTimeLimit() throws InterruptedException {
+    try (PlannerWarmUp warmUp = new PlannerWarmUp(Duration.ofMillis(300))) {
+      warmUp.continueUnless(() -> true);
+      assertThat(warmUp.run(1)).isLessThanOrEqualTo(1);
+    }
+  }
+}
