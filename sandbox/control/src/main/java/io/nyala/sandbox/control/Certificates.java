@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,6 +19,19 @@ import java.util.stream.Collectors;
  * generates the key pair. Both stores are created once and then reused.
  */
 final class Certificates {
+  /**
+   * Options of keytool's JVM. The password is random and long, so deriving keys from it in 10,000
+   * iterations adds no protection. Each HTTPS server would repeat these iterations at its start.
+   * The JDK's file {@code java.security} describes the properties.
+   */
+  private static final List<String> KEYTOOL_JVM_OPTIONS =
+      List.of(
+          "-J-XX:TieredStopAtLevel=1",
+          "-J-XX:+UseSerialGC",
+          "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+          "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+          "-J-Dkeystore.pkcs12.macIterationCount=1");
+
   private Certificates() {}
 
   /** Creates the stores if they are missing. Returns the password of both stores. */
@@ -51,10 +65,11 @@ final class Certificates {
         keyStore);
     String secret = Files.readString(passwordFile);
     try {
-      KeyStore keys = KeyStore.getInstance(keyStore.toFile(), secret.toCharArray());
-      KeyStore trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      trusted.setCertificateEntry("sandbox", keys.getCertificate("sandbox"));
+      // A loaded store keeps its iteration counts. Its private key is replaced by the certificate.
+      KeyStore trusted = KeyStore.getInstance(keyStore.toFile(), secret.toCharArray());
+      Certificate certificate = trusted.getCertificate("sandbox");
+      trusted.deleteEntry("sandbox");
+      trusted.setCertificateEntry("sandbox", certificate);
       try (OutputStream out = Files.newOutputStream(trustStore)) {
         trusted.store(out, secret.toCharArray());
       }
@@ -68,6 +83,7 @@ final class Certificates {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(KEYTOOL_JVM_OPTIONS);
     command.addAll(List.of(options.split(" ")));
     for (Object path : furtherArguments) {
       command.add(path.toString());

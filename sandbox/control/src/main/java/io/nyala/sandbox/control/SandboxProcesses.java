@@ -26,6 +26,35 @@ final class SandboxProcesses {
   private static final String NAME_NODE_ROLES = "namenode1,namenode2,zkfc1,zkfc2";
   private static final String DATA_NODE_ROLES = "datanode1,datanode2,datanode3,datanode4";
 
+  /**
+   * JVM options of the services around Nyala, which are chosen for a quick start. These services
+   * load no code of users. Without a large {@code MetaspaceSize}, loading their classes causes
+   * several full garbage collections.
+   */
+  private static final List<String> SERVICE_OPTIONS =
+      List.of(
+          "-XX:+UseSerialGC",
+          "-XX:MetaspaceSize=256m",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote");
+
+  /** Leaves out the optimizing JIT compiler, which would take more CPU time than it saves. */
+  private static final List<String> FIRST_COMPILER_ONLY =
+      List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m");
+
+  /**
+   * Uses the optimizing JIT compiler ten times later than by default. DataNodes cannot do without
+   * it, because only its code encrypts with the processor's AES instructions.
+   */
+  private static final List<String> SECOND_COMPILER_LATE =
+      List.of(
+          "-XX:Tier4InvocationThreshold=50000",
+          "-XX:Tier4MinInvocationThreshold=6000",
+          "-XX:Tier4CompileThreshold=150000",
+          "-XX:Tier4BackEdgeThreshold=400000",
+          "-XX:CompileCommand=quiet",
+          "-XX:CompileCommand=CompileThresholdScaling,com/sun/crypto/provider/*.*,0.01");
+
   private final SandboxOptions options;
 
   SandboxProcesses(SandboxOptions options) {
@@ -68,12 +97,18 @@ final class SandboxProcesses {
         "hdfs",
         "hdfs",
         "io.nyala.sandbox.hdfs.HdfsMain",
-        List.of(
+        serviceOptions(
+            SECOND_COMPILER_LATE,
             "-Xmx" + heap,
-            "-XX:+UseSerialGC",
             "-Djava.security.auth.login.config="
                 + layout.configurationDirectory("hdfs").resolve("jaas.conf")),
         List.of("--roles", roles, "--name", name));
+  }
+
+  private static List<String> serviceOptions(List<String> compilerOptions, String... others) {
+    return Stream.of(SERVICE_OPTIONS, compilerOptions, List.of(others))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /**
@@ -87,28 +122,28 @@ final class SandboxProcesses {
             "metastore",
             "metastore",
             "io.nyala.sandbox.metastore.MetastoreMain",
-            List.of("-Xmx512m", "-XX:+UseSerialGC"),
+            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx512m"),
             List.of()),
         new ProcessSpecification(
             "policy-admin",
             "policy-admin",
             "policy-admin",
             "io.nyala.security.admin.PolicyAdminMain",
-            List.of("-Xmx256m", "-XX:+UseSerialGC"),
+            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx256m"),
             List.of()),
         new ProcessSpecification(
             "kafka",
             "kafka",
             "kafka",
             "io.nyala.sandbox.kafka.KafkaMain",
-            List.of("-Xmx512m", "-XX:+UseSerialGC"),
+            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx512m"),
             List.of()),
         new ProcessSpecification(
             "database",
             "database",
             "database",
             "io.nyala.sandbox.database.DatabaseMain",
-            List.of("-Xmx128m", "-XX:+UseSerialGC"),
+            serviceOptions(FIRST_COMPILER_ONLY, "-Xmx128m"),
             List.of()));
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.server.namenode.NameNode;
@@ -11,8 +12,9 @@ import org.apache.hadoop.hdfs.server.namenode.ha.BootstrapStandby;
 
 /**
  * Runs Hadoop's NameNode. When the sandbox starts for the first time, NameNode 1 is formatted, and
- * each other NameNode copies the file system image (fsimage) from NameNode 1. Later starts use the
- * existing directories.
+ * each other NameNode gets a copy of its file system image (fsimage): from the disk if both run on
+ * one host, and otherwise with Hadoop's bootstrapStandby. Later starts use the existing
+ * directories.
  */
 final class NameNodeDaemon implements Daemon {
   /**
@@ -35,11 +37,19 @@ final class NameNodeDaemon implements Daemon {
     if (ordinal == 1) {
       if (Files.notExists(directory.resolve("current").resolve("VERSION"))) {
         format(configurations.nameNode(ordinal), sandbox.nameservice());
+        if (sandbox.host("namenode2.rpc").equals(sandbox.host("namenode1.rpc"))) {
+          copyFormattedDirectory(directory, configurations.nameDirectory(2));
+        }
       }
-    } else if (!hasImage(directory)) {
-      PortWaiter.awaitOpen(
-          "NameNode 1", sandbox.socketAddress("namenode1.rpc"), FIRST_NAMENODE_TIMEOUT);
-      copyImage(configurations.nameNode(ordinal), ordinal);
+    } else {
+      PortWaiter.awaitOpenUnless(
+          () -> hasImage(directory),
+          "NameNode 1",
+          sandbox.socketAddress("namenode1.rpc"),
+          FIRST_NAMENODE_TIMEOUT);
+      if (!hasImage(directory)) {
+        copyImage(configurations.nameNode(ordinal), ordinal);
+      }
     }
     return new NameNodeDaemon(new NameNode(configurations.nameNode(ordinal)));
   }
@@ -66,6 +76,23 @@ final class NameNodeDaemon implements Daemon {
   private static void format(Configuration conf, String nameservice) throws IOException {
     NameNode.initializeGenericKeys(conf, nameservice, "nn1");
     NameNode.format(conf);
+  }
+
+  /**
+   * Gives the second NameNode a copy of the newly formatted directory, so that it need not wait
+   * until the first one runs. The copy appears in one step.
+   */
+  private static void copyFormattedDirectory(Path source, Path target) throws IOException {
+    if (Files.exists(target.resolve("current"))) {
+      return;
+    }
+    Path copy = Files.createDirectories(target.resolve("unfinished"));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(source.resolve("current"))) {
+      for (Path file : files) {
+        Files.copy(file, copy.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    Files.move(copy, target.resolve("current"), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static void copyImage(Configuration conf, int ordinal) throws IOException {

@@ -17,8 +17,20 @@ final class PortWaiter {
 
   static void awaitOpen(String serviceName, InetSocketAddress address, Duration timeout)
       throws IOException, InterruptedException {
+    awaitOpenUnless(() -> false, serviceName, address, timeout);
+  }
+
+  /** A reason to stop waiting. */
+  interface Condition {
+    boolean holds() throws IOException;
+  }
+
+  /** Waits until the port is open or the condition holds. */
+  static void awaitOpenUnless(
+      Condition condition, String serviceName, InetSocketAddress address, Duration timeout)
+      throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    while (!isOpen(address)) {
+    while (!condition.holds() && !isOpen(address)) {
       if (System.nanoTime() > deadline) {
         throw new IOException(
             serviceName

@@ -132,8 +132,7 @@ final class HdfsCommand implements Callable<Integer> {
     Path home = Path.of(System.getProperty(Installation.HOME_PROPERTY));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:+UseSerialGC");
-    command.add("-Djava.net.preferIPv4Stack=true");
+    command.add("@" + home.resolve("conf/jvm/hdfs-tool.options"));
     command.add("-Dlog4j2.configurationFile=" + home.resolve("conf/control-log4j2.xml"));
     if (Files.exists(krb5Conf)) {
       command.add("-Djava.security.krb5.conf=" + krb5Conf);

@@ -1,5 +1,6 @@
 package io.nyala.sandbox.control.command;
 
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -25,6 +26,13 @@ import picocli.CommandLine.Spec;
       VersionCommand.class
     })
 public final class NyalaCommand implements Runnable {
+  /**
+   * The commands in which only the Kerberos client logs. Its log is off, so these commands save the
+   * half second that Log4j takes to start.
+   */
+  private static final List<String> COMMANDS_WITHOUT_LOG =
+      List.of("beeline", "login", "web", HdfsCommand.NAME, "sandbox start");
+
   @Spec private CommandSpec spec;
 
   /**
@@ -32,6 +40,11 @@ public final class NyalaCommand implements Runnable {
    * arguments.
    */
   public static void main(String[] arguments) {
+    String line = String.join(" ", arguments) + " ";
+    if (COMMANDS_WITHOUT_LOG.stream().anyMatch(command -> line.startsWith(command + " "))) {
+      System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+      System.setProperty("slf4j.internal.verbosity", "WARN");
+    }
     // The option parser picocli reads "@name" as a file of arguments. A Hadoop tool must get such
     // an argument unchanged.
     boolean runsHadoopTool = arguments.length > 0 && arguments[0].equals(HdfsCommand.NAME);
