@@ -32,6 +32,10 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
   private static final AccessRequest ADMINISTER_SERVICE =
       new AccessRequest(AccessAction.SERVICEADMIN, new ServiceObject());
 
+  /** Stands in place of the statement in the audit record of a refusal. */
+  private static final String AUDITED_REQUEST =
+      "refused: request of the web interface, the REST API or a replay bundle";
+
   public MonitoringAccess {
     listedAdministrators = Set.copyOf(listedAdministrators);
   }
@@ -44,15 +48,17 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
 
   /**
    * Checks that no policy hides a part of a system table from a user. Call this method before the
-   * table's data is shown in another way than by SQL. Administrators are not exempt.
+   * table's data is shown in another way than by SQL. Administrators are not exempt. A refusal is
+   * audited with the policy that causes it.
    *
    * @param table the name of a table in the database {@code sys}
    * @throws NyalaException ACCESS_DENIED if the user has a row filter or a mask on the table, or
    *     has SELECT on the table but not on all of its columns; POLICY_UNAVAILABLE without policies
    */
   public void requireUnrestricted(UserIdentity user, String table, List<Column> columns) {
-    AccessContext context = new AccessContext(user, "", "");
+    AccessContext context = new AccessContext(user, "", "", AUDITED_REQUEST);
     List<String> names = columns.stream().map(Column::name).toList();
+    // This call writes audit records only if it finds a row filter or a mask.
     TablePolicy policy = accessControl.tablePolicy(context, SystemDatabase.NAME, table, names);
     if (policy.rowFilter().isPresent()
         || !policy.masks().isEmpty()
@@ -64,14 +70,28 @@ public record MonitoringAccess(AccessControl accessControl, Set<String> listedAd
     }
   }
 
+  /** Returns whether the user has SELECT on the table but not on a column. Audits that denial. */
   private boolean hasDeniedColumn(AccessContext context, String table, List<String> columns) {
-    return maySelect(context, new TableObject(SystemDatabase.NAME, table))
-        && !columns.stream()
-            .allMatch(
-                name -> maySelect(context, new ColumnObject(SystemDatabase.NAME, table, name)));
+    if (!accessControl.isAllowed(context, select(new TableObject(SystemDatabase.NAME, table)))) {
+      return false;
+    }
+    List<AccessRequest> denied =
+        columns.stream()
+            .map(name -> select(new ColumnObject(SystemDatabase.NAME, table, name)))
+            .filter(request -> !accessControl.isAllowed(context, request))
+            .toList();
+    if (denied.isEmpty()) {
+      return false;
+    }
+    try {
+      accessControl.require(context, denied);
+      return false; // The policies have changed in the meantime.
+    } catch (NyalaException audited) {
+      return true;
+    }
   }
 
-  private boolean maySelect(AccessContext context, SecurableObject object) {
-    return accessControl.isAllowed(context, new AccessRequest(AccessAction.SELECT, object));
+  private static AccessRequest select(SecurableObject object) {
+    return new AccessRequest(AccessAction.SELECT, object);
   }
 }

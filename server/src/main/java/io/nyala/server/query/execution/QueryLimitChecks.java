@@ -111,7 +111,10 @@ final class QueryLimitChecks {
         "it has spilled more bytes to disk",
         "Join, group or sort fewer rows or columns.");
     warnAbove(BYTES_SCANNED, sumWithout(hiddenNodes, readBytes), "has read more bytes");
-    warnAbove(SPILL, sumWithout(hiddenNodes, spilledBytes), "has spilled more bytes to disk");
+    // A hidden operator shares the query's memory, so its size can make a visible operator spill.
+    if (hiddenNodes.isEmpty()) {
+      warnAbove(SPILL, sumWithout(hiddenNodes, spilledBytes), "has spilled more bytes to disk");
+    }
   }
 
   private static Map<Integer, Long> amountsByNode(QueryProfile profile, Counter counter) {
