@@ -46,7 +46,10 @@ final class ConnectionUrl implements ConnectionOptions {
   /** The hosts of the URL: coordinators, or ZooKeeper servers. */
   private final List<ServerAddress> listedAddresses;
 
-  /** The server that these options connect to; the first listed host until one is chosen. */
+  /**
+   * The server to connect to. It is the first listed host, except in the copies that {@link
+   * #servers} returns.
+   */
   private final ServerAddress address;
 
   private final String database;
@@ -220,8 +223,8 @@ final class ConnectionUrl implements ConnectionOptions {
   }
 
   /**
-   * Returns advice on the properties that the user must set so that the driver can verify the
-   * server's identity; null if no property is missing.
+   * Returns a message that names the properties that the user must set before the driver can verify
+   * the server's identity. Returns null if no property is missing.
    */
   private String adviceForUnverifiableServer(boolean isPrincipalGiven) {
     // A fake server could log in as the user by replaying a password, a web token, or a Kerberos
@@ -251,9 +254,9 @@ final class ConnectionUrl implements ConnectionOptions {
   }
 
   /**
-   * Returns the user's properties, completed with the settings that the server has published in
-   * ZooKeeper. The user's values take precedence. The published SASL protection level ({@code
-   * saslQop}) is never used, because ZooKeeper's answer is not authenticated.
+   * Returns the user's connection properties, merged with the settings that the server has
+   * published in ZooKeeper. The user's values take precedence. The published SASL protection level
+   * ({@code saslQop}) is never used, because ZooKeeper's answer is not authenticated.
    */
   private Map<DriverProperty, String> withPublishedSettings(DiscoveredServer published)
       throws SQLException {
@@ -271,8 +274,8 @@ final class ConnectionUrl implements ConnectionOptions {
               + get(DriverProperty.ZOOKEEPER_NAMESPACE)
               + " lists ports for transport="
               + transport
-              + ". Remove the property transport, or set zooKeeperNamespace to the namespace of the"
-              + " other ports");
+              + ". Remove the property transport, or set zooKeeperNamespace to the namespace for"
+              + " the transport that you want");
     }
     return merged;
   }
@@ -306,8 +309,8 @@ final class ConnectionUrl implements ConnectionOptions {
   }
 
   /**
-   * Returns whether the connection should switch to another coordinator when its own coordinator
-   * fails.
+   * Returns whether the connection should switch to another coordinator when its current
+   * coordinator fails.
    */
   @Override
   public boolean asksForFailover() {

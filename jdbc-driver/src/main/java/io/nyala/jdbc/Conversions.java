@@ -22,8 +22,8 @@ import java.util.Map;
 
 /**
  * Converts a column value to the Java type that a ResultSet getter returns. The caller must check
- * that the value is not NULL. Throws SQLSTATE 22003 if the value does not fit the type, and 22018
- * if a string has the wrong format.
+ * that the value is not NULL. The methods throw an SQLException with SQLSTATE 22003 if the value
+ * does not fit the type, and with SQLSTATE 22018 if a string has the wrong format.
  */
 @SuppressWarnings({
   "PatternMatchingInstanceof",
@@ -140,8 +140,8 @@ final class Conversions {
   }
 
   /**
-   * Parses a value that has exactly the format in which the server sends a TIMESTAMP. This is the
-   * fast path. Returns null for any other format.
+   * Quickly parses a value that has exactly the format in which the server sends a TIMESTAMP.
+   * Returns null for any other format, which the caller then parses with the general parser.
    */
   private static LocalDateTime parseServerTimestamp(ColumnData data, int row) throws SQLException {
     try {

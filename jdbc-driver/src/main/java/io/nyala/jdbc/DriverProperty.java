@@ -8,13 +8,15 @@ import java.util.stream.Collectors;
 /**
  * The properties of a connection. Users write the properties after the database in {@code
  * jdbc:nyala://host:port/database;name=value;…}, or pass them as Properties to {@code connect}. If
- * a property is given in both places, the URL wins. Names are compared without regard to case.
+ * a property is given in both places, the value in the URL is used. Names are compared without
+ * regard to case.
  */
 public enum DriverProperty {
   AUTHENTICATION(
       "auth",
       "kerberos",
-      "how to log in: kerberos, password (LDAP), jwt (needs transport=http) or none (test servers)"),
+      "how to log in: kerberos, password (LDAP), jwt (needs transport=http) or none (test"
+          + " servers)"),
   TRANSPORT(
       "transport",
       "binary",

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Empty results for metadata that the server does not have, such as procedures and indexes. The
- * results have the columns that JDBC prescribes. Each constant lists the columns of one result, in
- * the format that {@link #resultSetWithColumns} describes.
+ * Creates empty results for the kinds of metadata that the server does not have, such as procedures
+ * and indexes. The results have the columns that JDBC prescribes. Each constant lists the columns
+ * of one result, in the format that {@link #resultSetWithColumns} describes.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // the driver supports Java 11
 final class EmptyMetadata {

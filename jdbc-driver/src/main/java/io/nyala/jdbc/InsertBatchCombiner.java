@@ -14,7 +14,10 @@ import java.util.List;
  * therefore combines only rows whose values have the same types.
  */
 final class InsertBatchCombiner {
-  /** Maximum length of a statement in characters. The server's own limit is four times as high. */
+  /**
+   * Maximum length of a statement in characters. The server accepts statements that are four times
+   * as long.
+   */
   private static final int MAX_STATEMENT_CHARACTERS = 1 << 20;
 
   /**
@@ -26,7 +29,7 @@ final class InsertBatchCombiner {
   private final String insertPrefix;
   private final ParameterizedSql rowTemplate;
 
-  /** The groups that can still take more rows. */
+  /** The groups of rows with equal value types that can still take more rows. */
   private final List<Group> openGroups = new ArrayList<>();
 
   private final List<BatchPart> finishedStatements = new ArrayList<>();

@@ -11,8 +11,8 @@ import java.sql.Timestamp;
 import java.util.Calendar;
 
 /**
- * Implements the ResultSet getters that take a column label. Each looks up the column index and
- * calls the getter that takes an index.
+ * Implements the ResultSet getters that take a column label. Each of these getters looks up the
+ * column index and calls the getter that takes an index.
  */
 abstract class LabelledResultSet extends UnsupportedResultSet {
   @Override

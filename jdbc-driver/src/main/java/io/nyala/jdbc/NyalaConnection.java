@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/** A session with the server. There are no transactions: every statement commits on its own. */
+/**
+ * A JDBC connection, which represents one session with the server. There are no transactions: every
+ * statement commits on its own.
+ */
 final class NyalaConnection extends UnsupportedConnection {
   private final ConnectionUrl url;
   private final ServerSession session;

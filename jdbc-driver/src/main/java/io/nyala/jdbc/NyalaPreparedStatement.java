@@ -64,7 +64,8 @@ final class NyalaPreparedStatement extends UnsupportedPreparedStatement {
   @Override
   public void addBatch() throws SQLException {
     requireOpen();
-    // This call only validates: it throws an SQLException if a parameter is not set.
+    // The result of this call is not needed. The call throws an SQLException if a parameter is not
+    // set.
     sql.withLiterals(parameterLiterals);
     batchRows.add(parameterLiterals.clone());
   }

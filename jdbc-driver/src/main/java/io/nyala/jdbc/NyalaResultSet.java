@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A forward-only, read-only result set that fetches its rows page by page. Used by one thread. */
+/** A forward-only, read-only result set that fetches its rows page by page. Not thread-safe. */
 final class NyalaResultSet extends LabelledResultSet {
   private final NyalaStatement statement;
   private final RowSource source;
@@ -131,7 +131,7 @@ final class NyalaResultSet extends LabelledResultSet {
           "07009");
     }
     if (atEnd || rowInPage < 0) {
-      throw new SQLException("The cursor is not on a row; call next()", "24000");
+      throw new SQLException("The cursor is not on a row; call next() first", "24000");
     }
     ColumnData data = page.column(index - 1);
     wasNull = data.isNull(rowInPage);

@@ -137,7 +137,8 @@ class NyalaStatement extends UnsupportedStatement {
 
   /**
    * Returns the files that the driver uploads for a LOAD DATA LOCAL. Returns null for other
-   * statements, and for a server such as HiveServer2, where LOCAL means the server's own disk.
+   * statements. Also returns null if the server does not accept uploads, such as HiveServer2, where
+   * LOCAL means the server's own disk.
    */
   private FileUpload prepareFileUpload(String sql, ServerSession session) throws SQLException {
     InputStream content = loadOptions.content;
@@ -269,7 +270,8 @@ class NyalaStatement extends UnsupportedStatement {
     try {
       session.close(operation);
     } catch (SQLException ignored) {
-      // Ignored, so that a failure to close does not hide the statement's own result or error.
+      // The exception is ignored, so that a failure to close does not hide the statement's own
+      // result or error.
     }
   }
 
@@ -386,9 +388,9 @@ class NyalaStatement extends UnsupportedStatement {
   }
 
   /**
-   * Runs the statements of a batch one after the other, and stops at the first that fails. A
-   * command is one call of {@code addBatch}. One statement may cover several commands, because the
-   * rows of INSERT commands are combined.
+   * Runs the statements of a batch one after the other, and stops at the first statement that
+   * fails. A command is one call of {@code addBatch}. One statement may cover several commands,
+   * because the rows of INSERT commands are combined.
    *
    * @return the update count of each command
    * @throws BatchUpdateException if a statement fails. The exception holds the update counts of all
@@ -653,9 +655,9 @@ class NyalaStatement extends UnsupportedStatement {
   }
 
   /**
-   * Returns the {@link QueryLog} or the {@link LocalLoad} if {@code targetClass} asks for it, and
-   * otherwise this statement. After the first request for the QueryLog, this statement keeps the
-   * log lines of each execution until the next execution starts.
+   * Returns the {@link QueryLog} or the {@link LocalLoad} if {@code targetClass} is one of these
+   * interfaces, and otherwise this statement. After the first request for the QueryLog, this
+   * statement keeps the log lines of each execution until the next execution starts.
    */
   @Override
   public <T> T unwrap(Class<T> targetClass) throws SQLException {

@@ -57,8 +57,9 @@ final class ParameterizedSql {
    * Returns -1 if the statement has another form, more than one row, or parameters outside the row.
    *
    * <p>The caller uses the offset to combine the rows of a JDBC batch into one statement. The rows
-   * of an INSERT OVERWRITE must not be combined, because each of its executions overwrites the data
-   * of the previous one. This method therefore returns -1 for INSERT OVERWRITE too.
+   * of an INSERT OVERWRITE must not be combined, because each execution of that statement
+   * overwrites the data of the previous execution. This method therefore returns -1 for INSERT
+   * OVERWRITE too.
    */
   static int offsetOfValuesRow(String sql) {
     StringBuilder blankedSql = new StringBuilder(sql);
@@ -119,7 +120,8 @@ final class ParameterizedSql {
   /**
    * Returns the statement with literals in place of its parameters.
    *
-   * @param literals one per parameter, null for parameters that are not set
+   * @param literals one literal per parameter; a null element means that the parameter is not set,
+   *     and causes an exception
    */
   String withLiterals(String[] literals) throws SQLException {
     StringBuilder sql = new StringBuilder(textAroundParameters.get(0));

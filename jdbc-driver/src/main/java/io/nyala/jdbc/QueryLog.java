@@ -5,9 +5,9 @@ import java.util.List;
 
 /**
  * Gives access to the messages that the server writes while it compiles and runs a statement. The
- * messages tell which data was read or pruned, how many reads were local (the data was on the host
- * that read it), and how long each step took. Get the QueryLog from a statement before you execute
- * the statement:
+ * messages report which data was read or pruned, how many reads were local (the data was stored on
+ * the reading host), and how long each step took. Get the QueryLog from a statement before you
+ * execute the statement:
  *
  * <pre>
  * QueryLog log = statement.unwrap(QueryLog.class);
@@ -23,7 +23,7 @@ import java.util.List;
  */
 public interface QueryLog {
   /**
-   * Returns the lines that were added since the last call. Does not wait for more.
+   * Returns the lines that were added since the last call. Does not wait for further lines.
    *
    * @throws SQLException if the connection is lost
    */

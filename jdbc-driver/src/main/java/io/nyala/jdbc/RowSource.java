@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Supplies the rows of a result set page by page. A page is the group of rows that one fetch
- * returns. Used by one thread.
+ * returns. Not thread-safe.
  */
 interface RowSource {
   List<ColumnInfo> columns();

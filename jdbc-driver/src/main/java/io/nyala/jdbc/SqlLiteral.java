@@ -29,10 +29,10 @@ final class SqlLiteral {
   private SqlLiteral() {}
 
   /**
-   * Returns a string that identifies the SQL type of a literal. The literal must come from this
-   * class. The string, called a tag, is only for comparisons: literals with equal tags have the
-   * same type. Returns null for the literal {@code null}, which fits every type. The tag of a
-   * decimal depends only on its scale, not on its precision.
+   * Returns a string that identifies the SQL type of a literal. The literal must have been created
+   * by this class. The returned string, called a tag, is only meant to be compared with other tags:
+   * literals with equal tags have the same type. Returns null for the literal {@code null}, which
+   * fits every type. The tag of a decimal depends only on its scale, not on its precision.
    */
   static String typeTagOf(String literal) {
     if (literal.equals("null")) {

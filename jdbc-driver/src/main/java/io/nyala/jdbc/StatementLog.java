@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Fetches the log of an operation (one execution of a statement) from the server. The server drops
- * the log when the operation is closed. Before that, {@link #endOperation} fetches the remaining
- * lines and keeps them for the application. Thread-safe.
+ * the log when the operation is closed. Before the operation is closed, {@link #endOperation}
+ * therefore fetches the remaining lines and keeps them for the application. Thread-safe.
  */
 final class StatementLog implements QueryLog {
   private static final int LINES_PER_FETCH = 1000;

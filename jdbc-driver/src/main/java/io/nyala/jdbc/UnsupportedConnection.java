@@ -12,7 +12,10 @@ import java.sql.SQLXML;
 import java.sql.Savepoint;
 import java.sql.Struct;
 
-/** The methods of JDBC connections that this driver does not support. They throw an exception. */
+/**
+ * Implements the Connection methods that this driver does not support. Each method throws an
+ * exception.
+ */
 abstract class UnsupportedConnection implements Connection {
   @Override
   public CallableStatement prepareCall(String sql) throws SQLException {

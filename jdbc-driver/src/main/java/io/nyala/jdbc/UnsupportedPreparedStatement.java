@@ -16,7 +16,7 @@ import java.sql.Time;
 import java.util.Calendar;
 
 /**
- * The methods of JDBC prepared statements that this driver does not support. They throw an
+ * Implements the PreparedStatement methods that this driver does not support. Each method throws an
  * exception.
  */
 abstract class UnsupportedPreparedStatement extends NyalaStatement implements PreparedStatement {

@@ -19,8 +19,8 @@ import java.sql.Timestamp;
 import java.util.Map;
 
 /**
- * The methods of JDBC result sets that a read-only, forward-only result set does not support. They
- * throw an exception.
+ * Implements the ResultSet methods that a read-only, forward-only result set does not support. Each
+ * method throws an exception.
  */
 abstract class UnsupportedResultSet implements ResultSet {
   @Override

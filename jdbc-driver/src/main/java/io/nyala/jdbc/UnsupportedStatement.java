@@ -3,7 +3,10 @@ package io.nyala.jdbc;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The methods of JDBC statements that this driver does not support. They throw an exception. */
+/**
+ * Implements the Statement methods that this driver does not support. Each method throws an
+ * exception.
+ */
 abstract class UnsupportedStatement implements Statement {
   @Override
   public void setCursorName(String name) throws SQLException {

@@ -264,7 +264,10 @@ public final class CoordinatorStorage implements AutoCloseable {
     return interruptedChanges;
   }
 
-  /** Returns the handlers of the tables whose rows are stored in other servers. */
+  /**
+   * Returns the access to remote tables, whose rows are stored in other servers such as Kafka or a
+   * JDBC database.
+   */
   public RemoteStorage remote() {
     return remoteTableStorage;
   }
@@ -296,7 +299,7 @@ public final class CoordinatorStorage implements AutoCloseable {
     return temporaryMetastore;
   }
 
-  /** Returns the system tables. The server adds them when it starts. */
+  /** Returns the registry of system tables. The server registers the tables when it starts. */
   public SystemTables systemTables() {
     return systemTables;
   }
@@ -422,7 +425,7 @@ public final class CoordinatorStorage implements AutoCloseable {
 
   /**
    * Completes or undoes the unfinished writes, directory moves and deletions of dead coordinators.
-   * Called at startup and then periodically.
+   * The coordinator calls this method at startup and then periodically.
    */
   public void recover() {
     locks.releaseLocksOfPreviousRun();

@@ -14,8 +14,9 @@ import io.nyala.storage.snapshot.TemporaryNames;
 import java.util.Set;
 
 /**
- * Determines what became of the changes of a statement that failed or lost its coordinator, and
- * removes what the statement has left behind. Thread-safe; blocks on metastore and NameNode.
+ * Determines whether the changes of a statement that failed or lost its coordinator took effect,
+ * and removes what the statement has left behind. The class is thread-safe. Its methods block on
+ * calls to the metastore and the NameNode.
  *
  * <p>A step describes one change, with the evidence that is needed to look the change up. A
  * provisional table is the table of a CREATE TABLE AS whose rows are not committed yet.

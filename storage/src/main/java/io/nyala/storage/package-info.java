@@ -3,8 +3,8 @@
  * namely files in HDFS and objects in the Hive Metastore. This layer does not deal with SQL text,
  * query plans or policies.
  *
- * <p>{@link io.nyala.storage.CoordinatorStorage} creates and connects the parts that a coordinator
- * uses. Where to start for a topic:
+ * <p>{@link io.nyala.storage.CoordinatorStorage} creates and connects the components that a
+ * coordinator uses. This list names the class to read first for each topic:
  *
  * <ul>
  *   <li>settings: {@link io.nyala.storage.config.StorageConfig}

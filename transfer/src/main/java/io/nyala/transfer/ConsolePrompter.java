@@ -20,7 +20,7 @@ public final class ConsolePrompter {
   /**
    * One answer to a question.
    *
-   * @param option the command-line option that gives this answer
+   * @param option the command-line option that selects this answer without a question
    */
   public record Choice<T>(String meaning, String option, T value) {}
 

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A directory that only the user can read. It is deleted with its files when it is closed, and when
- * the program is interrupted.
+ * A temporary directory that only the current user can read. It is deleted with its files when it
+ * is closed, and when the program is interrupted.
  */
 public final class ScratchDirectory implements Closeable {
   private final Path path;
@@ -34,7 +34,7 @@ public final class ScratchDirectory implements Closeable {
         Files.createTempDirectory(file.toAbsolutePath().getParent(), ".nyala-"));
   }
 
-  /** Returns a path in the directory at which no file exists. */
+  /** Returns a new, unused file path in the directory. */
   public Path newPath() {
     return path.resolve("file-" + fileCount++);
   }

@@ -4,8 +4,9 @@
  * policies apply to everything it does. The program also prints the reports of {@code nyala hdfs
  * health} and {@code nyala hdfs plan}.
  *
- * <p>This package holds what all parts share: the file formats, the error type, and the dialogue
- * with the user. Read {@code command.ImportCommand} and {@code command.ExportCommand} first.
+ * <p>This package holds what all parts share: the file formats, the error type, and the console
+ * that prints notes and asks the user questions. Read {@code command.ImportCommand} and {@code
+ * command.ExportCommand} first.
  */
 @NullMarked
 package io.nyala.transfer;

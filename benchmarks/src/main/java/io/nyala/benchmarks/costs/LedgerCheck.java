@@ -28,8 +28,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs mixed work in a sandbox, and compares the growth of {@code sys.costs} with the growth of
- * counters that Linux, the NameNodes, the DataNodes and the metastore keep.
+ * Checks the cost ledger, the table {@code sys.costs} in which Nyala records resource usage. Runs a
+ * mix of statements in a sandbox (Nyala's local test cluster), and compares the growth of the
+ * ledger with the growth of counters that Linux, the NameNodes, the DataNodes and the metastore
+ * keep.
  */
 @Command(
     name = "benchmarks/costs",
@@ -43,7 +45,10 @@ public final class LedgerCheck implements Callable<Integer> {
   private static final int SMALL_QUERY_ROUNDS = 10;
   private static final int SAVE_INTERVAL_MILLIS = 2000;
 
-  /** The sandbox's replication. Each DataNode counts its own copy of a written block. */
+  /**
+   * The HDFS replication factor of the sandbox. Each DataNode counts its own copy of a written
+   * block.
+   */
   private static final int REPLICAS = 2;
 
   @Option(
@@ -121,7 +126,8 @@ public final class LedgerCheck implements Callable<Integer> {
         ServerCounters metastore = new ServerCounters(processId(sandbox, "metastore"))) {
       Callable<Map<String, Double>> readFigures =
           () -> {
-            // Overhead enters the ledger when the coordinator saves it.
+            // Costs that belong to no user (overhead) appear only after the coordinator has saved
+            // the ledger.
             TimeUnit.MILLISECONDS.sleep(3L * SAVE_INTERVAL_MILLIS);
             Map<String, Double> figures = ledgerSums(work.administrator());
             threads.sample().forEach((role, seconds) -> figures.put(role.name(), seconds));
@@ -152,7 +158,10 @@ public final class LedgerCheck implements Callable<Integer> {
     }
   }
 
-  /** Returns the sum of each column, under the names "user COLUMN" and "overhead COLUMN". */
+  /**
+   * Sums each ledger column, separately for the costs of users and for all other costs. The keys of
+   * the result are "user COLUMN" and "overhead COLUMN".
+   */
   private static Map<String, Double> ledgerSums(Connection administrator) throws SQLException {
     Map<String, Double> sums = new HashMap<>();
     try (Statement statement = administrator.createStatement();

@@ -10,9 +10,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Runs the kinds of work that the cost ledger must cover, as two users: writes, scans, joins, small
- * queries, queries under a row filter, long fetches, metadata calls, and statements that fail or
- * time out.
+ * Runs a mix of statements as two different users, to test the cost ledger (Nyala's record of
+ * resource usage). The mix contains writes, scans, joins, small queries, queries under a row
+ * filter, long fetches, metadata calls, and statements that fail or time out.
  */
 final class MixedStatements implements AutoCloseable {
   private static final int SMALL_QUERIES_PER_ROUND = 100;
@@ -26,7 +26,8 @@ final class MixedStatements implements AutoCloseable {
     run(administrator, "DROP TABLE IF EXISTS cost_check");
     run(
         administrator,
-        "CREATE EXTERNAL TABLE cost_check STORED AS ORC TBLPROPERTIES ('external.table.purge'='true')"
+        "CREATE EXTERNAL TABLE cost_check STORED AS ORC TBLPROPERTIES"
+            + " ('external.table.purge'='true')"
             + " AS SELECT * FROM lineitem LIMIT 0");
   }
 

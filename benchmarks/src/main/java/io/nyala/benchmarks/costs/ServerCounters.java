@@ -18,9 +18,15 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.apache.hadoop.hdfs.protocol.ClientProtocol;
 
-/** Reads the counters of a sandbox's HDFS process or metastore process through JMX. */
+/**
+ * Reads the counters of the HDFS process or the metastore process of a sandbox (Nyala's local test
+ * cluster) through JMX.
+ */
 final class ServerCounters implements AutoCloseable {
-  /** The NameNode's counters of the calls that clients make, as opposed to DataNodes. */
+  /**
+   * The names of the NameNode counters that count calls from clients. Calls from DataNodes have
+   * other counters.
+   */
   private static final Set<String> CLIENT_CALL_COUNTERS =
       Stream.of(ClientProtocol.class.getMethods())
           .map(Method::getName)
@@ -42,7 +48,7 @@ final class ServerCounters implements AutoCloseable {
     }
   }
 
-  /** Returns the calls of all clients to all NameNodes. */
+  /** Returns the total number of calls that clients have made to all NameNodes. */
   long nameNodeCalls() throws IOException, JMException {
     return sum(
         "Hadoop:service=*,name=RpcDetailedActivityForPort*",
@@ -71,7 +77,9 @@ final class ServerCounters implements AutoCloseable {
     Set<ObjectName> beans = server.queryNames(new ObjectName(beanPattern), null);
     if (beans.isEmpty()) {
       throw new IOException(
-          "The sandbox has no counters " + beanPattern + "; stop it, and run this command again");
+          "The sandbox has no JMX counters that match "
+              + beanPattern
+              + "; stop the sandbox, and run this command again");
     }
     long sum = 0;
     for (ObjectName bean : beans) {

@@ -12,11 +12,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the CPU time of each thread of some processes from Linux's /proc file system. The sampler
- * remembers threads that have ended, so call {@link #sample} often. Thread-safe.
+ * Reads the CPU time of each thread of some processes from Linux's /proc file system. A thread that
+ * has ended counts with the time of its last sample, so call {@link #sample} often to lose little
+ * CPU time. Thread-safe.
  */
 final class ThreadCpuSampler {
-  /** Groups of threads. Linux keeps the first 15 characters of a thread's name. */
+  /**
+   * The groups into which threads are sorted by name. The patterns are short because Linux keeps
+   * only the first 15 characters of a thread's name.
+   */
   enum ThreadRole {
     STATEMENTS(
         "threads that work for statements",

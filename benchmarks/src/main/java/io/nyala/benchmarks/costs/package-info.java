@@ -1,6 +1,6 @@
 /**
- * Compares the cost ledger with figures that Nyala does not produce itself. Read {@link
- * io.nyala.benchmarks.costs.LedgerCheck} first.
+ * Compares the cost ledger, Nyala's record of resource usage, with the counters of Linux, HDFS and
+ * the metastore. Read {@link io.nyala.benchmarks.costs.LedgerCheck} first.
  */
 @NullMarked
 package io.nyala.benchmarks.costs;

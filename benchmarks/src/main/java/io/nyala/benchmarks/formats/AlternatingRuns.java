@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Measures one workload on one engine, for several table variants. The variants are copies of the
  * same rows in different table formats. Each query runs on all variants before the next query
  * begins, and the order of the variants rotates. Changes in machine load and JIT compilation
- * therefore affect all variants alike. Every answer is checked.
+ * therefore affect all variants alike. Every query result is compared with the expected result.
  */
 final class AlternatingRuns implements AutoCloseable {
   /** Opens a connection whose current database is the database with the variant's tables. */

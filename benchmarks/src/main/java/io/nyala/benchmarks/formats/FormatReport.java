@@ -91,7 +91,8 @@ final class FormatReport {
         .append(workload.baseline().label())
         .append(" on the same engine:\n\n");
     text.append(
-        "| engine | tables | CPU | wall | CPU ratio | wall ratio | Nyala's limit for the CPU ratio |\n");
+        "| engine | table format | CPU | wall | CPU ratio | wall ratio | Nyala's goal: CPU ratio"
+            + " at most |\n");
     text.append("|---|---|---:|---:|---:|---:|---:|\n");
     for (EngineResults run : runs) {
       for (TableVariant variant : workload.variants()) {

@@ -14,8 +14,9 @@ import java.util.List;
  * @param name selects the workload on the command line
  * @param title heading in the report
  * @param tables the tables that the queries read
- * @param repetitions how often Nyala runs a query in one measurement. Scans are repeated to make
- *     the measurement longer, because the operating system reports CPU time only in steps of 10 ms
+ * @param repetitions how often Nyala runs a query in one measurement. Short queries (the scans) are
+ *     repeated to make the measurement longer, because the operating system reports CPU time only
+ *     in steps of 10 ms
  * @param baseline the variant with plain tables; the other variants are compared with it
  * @param goals the other variants, each with its performance goal
  */

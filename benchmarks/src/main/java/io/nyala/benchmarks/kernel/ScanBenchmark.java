@@ -82,8 +82,9 @@ public class ScanBenchmark {
           .toList();
 
   /**
-   * Sets of columns to read. Q1 and Q6 are the columns that the TPC-H queries 1 and 6 read. LIST,
-   * PAIR and MAP are each one nested column: an array, a struct of two fields and a map.
+   * The sets of columns that the benchmark can read. Q1 and Q6 are the columns that the TPC-H
+   * queries 1 and 6 read. LIST, PAIR and MAP are each one nested column: an array, a struct of two
+   * fields and a map.
    */
   public enum Columns {
     Q1(

@@ -14,7 +14,7 @@ final class AllocatedBytes {
 
   private AllocatedBytes() {}
 
-  /** Returns the sum over all live threads. */
+  /** Returns the total number of bytes that all live threads have allocated. */
   static long ofAllThreads() {
     return Arrays.stream(THREAD_BEAN.getThreadAllocatedBytes(THREAD_BEAN.getAllThreadIds()))
         .filter(bytes -> bytes > 0) // a thread that has just ended reports -1

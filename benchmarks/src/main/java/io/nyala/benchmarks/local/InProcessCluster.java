@@ -186,7 +186,10 @@ final class InProcessCluster implements AutoCloseable {
     return execution.profile();
   }
 
-  /** Returns the sum of the executors' peaks of reserved memory since this cluster was started. */
+  /**
+   * Returns the peak reserved memory of each executor since this cluster was started, summed over
+   * all executors.
+   */
   long peakReservedBytes() {
     return memoryPools.stream().mapToLong(MemoryPool::peakBytes).sum();
   }

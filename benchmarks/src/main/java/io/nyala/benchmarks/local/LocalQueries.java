@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Plans queries over the TPC-H tables, as the administrator. */
+/**
+ * Plans queries over the TPC-H tables on the local disk. The queries are planned for a test user
+ * who is an administrator.
+ */
 final class LocalQueries {
   private final PlannerFixture fixture =
       new PlannerFixture(TpchStatistics.addTo(PlannerFixture.tpch()), new TestAccessControl());

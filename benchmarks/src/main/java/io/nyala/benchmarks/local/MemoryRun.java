@@ -95,7 +95,8 @@ public final class MemoryRun implements Callable<Integer> {
       names = "--from",
       paramLabel = "<directory>",
       description =
-          "The directory scale-<n> from an earlier run of benchmarks/run at the same scale factor."
+          "The directory scale-<n> that was written by an earlier run of benchmarks/run at the"
+              + " same scale factor."
               + " The table data is taken from this directory, and query results are compared with"
               + " DuckDB's results in it.")
   private @Nullable Path sideBySideDirectory;
@@ -235,7 +236,10 @@ public final class MemoryRun implements Callable<Integer> {
         : AnswerComparison.difference(run.rows(), AnswerFile.read(expected));
   }
 
-  /** Runs the query with the memory limit and returns the peak growth of the live heap in bytes. */
+  /**
+   * Runs the query under the given memory limit and returns the peak growth of the live heap in
+   * bytes.
+   */
   private long peakLiveHeap(PlanWithSplits planned, LocalTables tables, long limitBytes) {
     LiveHeap liveHeap = LiveHeap.start();
     try (liveHeap) {

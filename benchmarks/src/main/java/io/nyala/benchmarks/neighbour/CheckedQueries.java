@@ -23,11 +23,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries of the benchmark, and their expected results. DuckDB computes the expected results
- * from its own copy of the TPC-H data. Thread-safe.
+ * Runs the queries of the noisy-neighbour benchmark and checks their results. The benchmark
+ * measures how much background load slows down one query, the victim. DuckDB computes the expected
+ * results from its own copy of the TPC-H data. Thread-safe.
  */
 final class CheckedQueries {
-  /** The victim's query, a typical aggregation of a dashboard. */
+  /** The query whose latency is measured. It is an aggregation that is typical of a dashboard. */
   static final String VICTIM =
       "SELECT l_shipmode, count(DISTINCT l_partkey), sum(l_extendedprice * (1 - l_discount))"
           + " FROM lineitem WHERE l_shipdate >= DATE '1995-01-01' GROUP BY l_shipmode"
@@ -41,7 +42,8 @@ final class CheckedQueries {
   /** Joins each row of lineitem with about 8 rows of the same table. */
   static final String JOIN =
       "SELECT count(*), max(b.l_comment), sum(a.l_quantity * b.l_discount)"
-          + " FROM lineitem a JOIN lineitem b ON a.l_partkey = b.l_partkey AND a.l_suppkey = b.l_suppkey"
+          + " FROM lineitem a JOIN lineitem b ON a.l_partkey = b.l_partkey AND a.l_suppkey ="
+          + " b.l_suppkey"
           + " WHERE a.l_shipdate < b.l_shipdate";
 
   private static final String PART_KEYS =
@@ -49,7 +51,7 @@ final class CheckedQueries {
 
   static final int NATIONS = 25;
 
-  /** An order of TPC-H has fewer lines than this number. */
+  /** Every TPC-H order has fewer rows in lineitem than this number. */
   private static final int LINES_PER_ORDER = 8;
 
   private final Map<String, List<List<@Nullable Object>>> expectedRows = new HashMap<>();

@@ -7,7 +7,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
 
-/** The kinds of load that the noisy pool causes. Each session of the pool repeats one step. */
+/**
+ * The kinds of background load (the "noisy neighbour") that the benchmark runs in one resource pool
+ * while it measures query latency in another pool. Each session of the load calls {@link #runStep}
+ * in a loop.
+ */
 enum Neighbour {
   SCANS(6, "queries") {
     @Override
@@ -23,7 +27,10 @@ enum Neighbour {
       client.countUnit();
     }
   },
-  /** Asks for all of lineitem, reads some pages with pauses, and abandons the rest. */
+  /**
+   * Selects all rows of lineitem, fetches some pages of the result with pauses between them, and
+   * then closes the result.
+   */
   SLOW_CLIENTS(6, "pages") {
     @Override
     void runStep(Client client) throws SQLException, InterruptedException {
@@ -71,7 +78,7 @@ enum Neighbour {
   private static final int PAGE_PAUSE_MILLIS = 50;
   private static final int MIN_PAGES = 30;
 
-  /** One session of the noisy pool. */
+  /** One of the sessions that generate the background load. */
   interface Client {
     Connection connection();
 
@@ -80,7 +87,10 @@ enum Neighbour {
     /** Returns a number from 0 to {@code bound - 1}. The sequence is the same in each run. */
     int nextRandom(int bound);
 
-    /** Records that the session has completed one {@linkplain #unit unit} of work. */
+    /**
+     * Records that the session has completed one operation: a query, a page of a result or a
+     * metadata call.
+     */
     void countUnit();
 
     boolean isStopped();
@@ -94,14 +104,16 @@ enum Neighbour {
     this.unit = unit;
   }
 
-  /** Runs one step, and throws if an answer is wrong. */
+  /** Runs one query or metadata call of this kind of load. Throws if the result is wrong. */
   abstract void runStep(Client client) throws SQLException, IOException, InterruptedException;
 
   int sessions() {
     return sessions;
   }
 
-  /** Returns the unit of the neighbour's throughput, in the plural. */
+  /**
+   * Returns what the throughput of this load counts, as a plural noun such as "queries" or "pages".
+   */
   String unit() {
     return unit;
   }

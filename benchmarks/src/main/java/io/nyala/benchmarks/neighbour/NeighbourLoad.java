@@ -10,9 +10,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Runs the sessions of a neighbour, each on its own thread, and records their work. */
+/**
+ * Generates background load (a "noisy neighbour") for a latency benchmark. Runs each session of the
+ * load on its own thread, and records when each operation begins and ends. An operation is a query,
+ * the fetch of one result page, or a metadata call.
+ */
 final class NeighbourLoad {
-  /** A period, such as the run of one query, in the time of {@link System#nanoTime}. */
+  /**
+   * A period of time, such as the run of one query. Both ends are values of {@link
+   * System#nanoTime}.
+   */
   record Period(long beginNanos, long endNanos) {
     long nanos() {
       return endNanos - beginNanos;
@@ -37,7 +44,8 @@ final class NeighbourLoad {
   }
 
   /**
-   * Lets each session finish its current step, and returns the period of each unit of work.
+   * Stops the load and waits until all sessions have stopped. Returns the period of each completed
+   * operation.
    *
    * @throws ExecutionException if a statement failed, or if its answer was wrong
    */

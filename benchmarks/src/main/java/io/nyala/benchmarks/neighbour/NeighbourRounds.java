@@ -52,7 +52,10 @@ final class NeighbourRounds {
     this.clusterProcessIds = clusterProcessIds;
   }
 
-  /** Runs each neighbour and the victim's query for a while, so that their code gets compiled. */
+  /**
+   * Runs each neighbour and the victim's query for a while, so that the JIT compiler compiles the
+   * code that they use.
+   */
   void warmUp(List<Neighbour> neighbours, Duration duration) throws Exception {
     if (duration.isZero()) {
       return;

@@ -22,9 +22,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the latency of one user's query, the victim, alone and beside the load of another user,
- * the noisy neighbour. Each user has a personal resource pool of weight 1. The command fails if an
- * answer is wrong.
+ * Measures the latency of one user's query, the victim, with and without the background load of
+ * another user, the noisy neighbour. Each user has a personal resource pool of weight 1. The
+ * command fails if an answer is wrong.
  */
 @Command(
     name = "neighbours",
@@ -49,7 +49,9 @@ public final class NoisyNeighbours implements Callable<Integer> {
   @Option(
       names = "--seconds",
       defaultValue = "8",
-      description = "Time for which victim and neighbour run together in each round.")
+      description =
+          "How long the measured queries (the victim) and the load (the neighbour) run together"
+              + " in each round.")
   private int seconds;
 
   @Option(names = "--warm-up", defaultValue = "60", description = "Seconds of warm-up.")

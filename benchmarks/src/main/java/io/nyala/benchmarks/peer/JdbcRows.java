@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcRows {
   private JdbcRows() {}
 
+  /** Executes the SQL text. Passes no rows if the statement has no result set. */
   public static void run(Statement statement, String sql, RowSink rows)
       throws SQLException, IOException {
     if (!statement.execute(sql)) {

@@ -17,7 +17,8 @@ import java.util.Properties;
  * @param threads number of threads of each engine
  * @param heapSize heap size of each engine that runs in a JVM, in the syntax of {@code -Xmx}
  * @param executorSettings additional configuration properties for Nyala's executor
- * @param sessionSettings settings of Nyala's session
+ * @param sessionSettings properties that are set with SET in the session that sends the queries to
+ *     Nyala
  * @param versions version of each engine, by the engine's name
  */
 public record BenchmarkSettings(

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs DuckDB as one of the benchmark's engines. DuckDB reads either its native tables or Parquet
- * (zstd) files that it wrote itself.
+ * Runs DuckDB as one of the engines (peers) that the benchmark compares. DuckDB reads either its
+ * native tables or Parquet (zstd) files that it wrote itself.
  */
 public final class DuckDbPeer implements PeerEngine {
   private final BenchmarkSettings settings;

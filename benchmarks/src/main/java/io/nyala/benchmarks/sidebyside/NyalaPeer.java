@@ -25,10 +25,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs Nyala in the sandbox, a complete cluster on this machine. The sandbox has HDFS with Kerberos
- * and block tokens, a metastore, the server for access policies, one coordinator and one executor.
- * Queries are sent through Nyala's JDBC driver. The tables were written by INSERT statements in
- * Nyala. The CPU time of all processes of the sandbox is counted.
+ * Runs Nyala as one of the engines (peers) that the benchmark compares. Nyala runs in the sandbox,
+ * a complete cluster on this machine. The sandbox has HDFS with Kerberos and block tokens, a
+ * metastore, the server for access policies, one coordinator and one executor. Queries are sent
+ * through Nyala's JDBC driver. The tables were written by INSERT statements in Nyala. The CPU time
+ * of all processes of the sandbox is counted.
  */
 public final class NyalaPeer implements PeerEngine {
   private final BenchmarkSettings settings;
@@ -37,7 +38,10 @@ public final class NyalaPeer implements PeerEngine {
   private final Sandbox sandbox;
   private @Nullable Connection connection;
 
-  /** Number of queries run so far. One setup appends it to the SQL to bypass the plan cache. */
+  /**
+   * Number of queries run so far. The setup {@code NEW_TEXTS} appends this number to the SQL text
+   * to bypass the plan cache.
+   */
   private int queryRunCount;
 
   public NyalaPeer(BenchmarkSettings settings, NyalaSetup setup, StartupProgress progress) {

@@ -20,7 +20,10 @@ public final class PathOptions {
       description = "Markdown file for the report (default: benchmarks/RESULTS.md).")
   private @Nullable Path output;
 
-  /** Returns the root of the clone, which the benchmark's script passes as a system property. */
+  /**
+   * Returns the root directory of Nyala's source tree, which the benchmark's script passes as a
+   * system property.
+   */
   public Path sourceRoot() {
     return Path.of(System.getProperty("nyala.source", ".")).toAbsolutePath().normalize();
   }

@@ -33,7 +33,10 @@ public final class ProcessCpu {
     }
   }
 
-  /** Returns the CPU nanoseconds of these processes since they started. */
+  /**
+   * Returns the total CPU time that the given processes have used since they started, in
+   * nanoseconds.
+   */
   public static long nanos(List<Long> processIds) throws IOException {
     long ticks = 0;
     for (long process : processIds) {

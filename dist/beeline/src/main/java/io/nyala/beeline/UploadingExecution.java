@@ -125,8 +125,8 @@ final class UploadingExecution {
   }
 
   /**
-   * Sends one chunk of a file. Returns false if the statement was busy, so that the chunk must be
-   * sent again.
+   * Sends one chunk of a file. Returns false if the statement was busy; the caller must then send
+   * the chunk again.
    */
   private boolean sendChunk(TSessionHandle session, String path, ByteBuffer bytes)
       throws SQLException {

@@ -46,7 +46,10 @@ public final class AdmissionQueue {
     }
   }
 
-  /** A future that completes when a query may run. Cancelling it withdraws the query. */
+  /**
+   * A future that completes when a query may run. Cancelling the future removes the query from the
+   * queue.
+   */
   public final class PermitRequest extends CompletableFuture<Permit> {
     private final FairSlotQueue<PermitRequest>.Ticket ticket;
 
@@ -144,7 +147,7 @@ public final class AdmissionQueue {
     return queue.waitingCount();
   }
 
-  /** Returns the running and waiting queries of each pool that has any. */
+  /** Returns the numbers of running and waiting queries for each resource pool that has queries. */
   public synchronized Map<String, FairSlotQueue.PoolLoad> loadByPool() {
     return queue.loadByPool();
   }

@@ -3,7 +3,10 @@ package io.nyala.engine.cluster;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The live executors of the cluster. Thread-safe. */
+/**
+ * Tracks which executors (the processes that run the tasks of queries) are alive in the cluster.
+ * Thread-safe.
+ */
 public interface ClusterMembership {
   /** Returns a snapshot of the live executors that take new work, in a stable order. */
   List<ExecutorNode> executors();

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param formats the versions of the formats that the process exchanges with others, such as {@code
  *     RPC 3, plan 17, page 2}. Processes work together only if these texts are equal
  * @param keyFingerprint fingerprint of the key with which coordinators sign access decisions
- * @param clockOffsetMillis how far the process's clock was ahead of ZooKeeper's clock at start
+ * @param clockOffsetMillis how far the process's clock was ahead of ZooKeeper's clock when the
+ *     process started
  */
 public record ProcessInfo(
     String version,
@@ -43,7 +44,7 @@ public record ProcessInfo(
   }
 
   /**
-   * Explains why this process cannot work with another one; empty if it can.
+   * Explains why this process cannot work with another process; empty if the two are compatible.
    *
    * @param name names this process in the text, such as "this coordinator"
    * @param otherName names the other process

@@ -86,7 +86,8 @@ public final class ReachableExecutors implements ClusterMembership {
   /**
    * Returns the executors for a new query.
    *
-   * @throws NyalaException NO_EXECUTORS if executors are registered, but none may get work
+   * @throws NyalaException NO_EXECUTORS if no executor is usable, and at least one registered
+   *     executor is draining or incompatible with this coordinator
    */
   public List<ExecutorNode> executorsForNewQuery() {
     List<ExecutorNode> executors = executors();
@@ -97,7 +98,7 @@ public final class ReachableExecutors implements ClusterMembership {
           "The query cannot run, because this coordinator can use none of the registered"
               + " executors: "
               + reasons.get(0)
-              + ". Start an executor with the version and the decision key of the coordinator.");
+              + ". Start an executor with the same version and decision key as the coordinator.");
     }
     return executors;
   }

@@ -7,7 +7,7 @@ import java.util.Optional;
  * be incompatible with a given coordinator, or draining: finishing its work before it stops.
  */
 public record RegisteredExecutor(ExecutorNode node, ProcessInfo info) {
-  /** Explains why a coordinator cannot work with this executor; empty if it can. */
+  /** Explains why a coordinator cannot work with this executor; empty if the two are compatible. */
   public Optional<String> conflictWith(ProcessInfo coordinator) {
     return coordinator.conflictWith(info, "this coordinator", "executor " + node.description());
   }

@@ -57,13 +57,13 @@ public interface VersionedRecords {
   List<String> list(String directory);
 
   /**
-   * Lists this process among the live coordinators, unless it is listed already. The instance id
-   * identifies one run of the process.
+   * Adds this process to the set of live coordinators, unless it is already in that set. The
+   * instance id identifies one run of the process.
    */
   void announce(String instanceId);
 
   /**
-   * Returns the ids of the coordinators that have called {@code announce} and are still connected
+   * Returns the ids of the coordinators that have called {@link #announce} and are still connected
    * to the store.
    */
   Set<String> liveCoordinators();

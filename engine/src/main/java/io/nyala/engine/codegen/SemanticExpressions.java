@@ -15,9 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A factory for the processors that evaluate filters and projections for operators. The class is
- * named after the {@code semantics} module, which implements the SQL functions. The processors use
- * that module's expression compiler or its interpreter. Thread-safe; one instance per process.
+ * Creates the processors that evaluate filters and projections for operators. The processors use
+ * the expression compiler or the interpreter of the {@code semantics} module, which implements the
+ * SQL functions. Thread-safe; one instance per process.
  */
 public final class SemanticExpressions implements ProcessorFactory {
   private final io.nyala.semantics.compile.ExpressionCompiler compiler;
@@ -64,7 +64,7 @@ public final class SemanticExpressions implements ProcessorFactory {
     return batch -> processor.process(batch).column(0);
   }
 
-  /** Row positions in an array that is reused for each batch. */
+  /** Holds an array of row positions that is reused for each batch. */
   private static final class RowPositions {
     private int[] positions = {};
 

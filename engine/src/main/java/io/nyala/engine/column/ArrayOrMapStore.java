@@ -102,7 +102,10 @@ final class ArrayOrMapStore extends ColumnStore {
     return true;
   }
 
-  /** Returns the child rows that belong to the given rows. A row number of -1 has no child rows. */
+  /**
+   * Returns the row numbers in the child stores of all elements of the given rows. A row number of
+   * -1 has no child rows.
+   */
   private int[] childRowsOf(int[] rows, int count) {
     int total = 0;
     for (int i = 0; i < count; i++) {

@@ -16,8 +16,8 @@ final class BytesStore extends ColumnStore {
   private static final int INITIAL_PAGE_BYTES = 1 << 10;
 
   /**
-   * Values up to this length share a page with other values. A longer value gets a page of its own.
-   * Otherwise a long value that does not fit could leave a large part of a shared page unused.
+   * Values up to this length share a page with other values. A longer value gets a page of its own,
+   * because it could leave a large part of a shared page unused if it did not fit there.
    */
   private static final int MAX_SHARED_VALUE_BYTES = PAGE_BYTES / 16;
 

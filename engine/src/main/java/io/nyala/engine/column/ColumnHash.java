@@ -37,8 +37,8 @@ public final class ColumnHash {
 
   /**
    * Replaces each hash with a new hash computed from the old one. Callers need this to split a
-   * partition into smaller partitions. With the old hashes, all rows of the partition would land in
-   * one partition again.
+   * partition into smaller partitions. With the old hashes, all rows of that partition would land
+   * in the same smaller partition.
    */
   public static void rehash(long[] hashes, int count) {
     for (int i = 0; i < count; i++) {

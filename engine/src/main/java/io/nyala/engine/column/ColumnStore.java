@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A growing column whose values are addressed by row number. It holds group keys, the build side of
  * a join, or rows to sort. Most methods work on many rows at a time.
  *
- * <p>The caller accounts for the memory. The caller reserves {@link #growthBytes} before appending
- * and corrects the reservation to {@link #heapBytes} afterwards.
+ * <p>The store does not reserve its own memory. The caller reserves {@link #growthBytes} before
+ * appending, and corrects the reservation to {@link #heapBytes} afterwards.
  *
  * <p>Only one thread at a time may use a store while it grows. After the last append and a safe
  * publication, many threads may read the store.
@@ -75,9 +75,9 @@ public abstract sealed class ColumnStore
   abstract void appendValues(DecodedColumn column, int count);
 
   /**
-   * Compares pairs of values. Sets {@code matches[i]} to false if row {@code storeRows[i]} of this
-   * store differs from position {@code positions[i]} of {@code column}, and leaves it unchanged
-   * otherwise.
+   * Compares stored values with the values of a column, pair by pair. Sets {@code matches[i]} to
+   * false if row {@code storeRows[i]} of this store differs from position {@code positions[i]} of
+   * {@code column}, and otherwise leaves {@code matches[i]} unchanged.
    */
   public final void markMismatches(
       int[] storeRows,
@@ -168,7 +168,10 @@ public abstract sealed class ColumnStore
     SortPrefix.of(column, count, prefixes);
   }
 
-  /** Describes how precisely the numbers from {@link #computeSortNumbers} represent the values. */
+  /**
+   * Describes how precisely the sort numbers represent the values. A sort number is a long that a
+   * sort compares in place of a value; see {@link #computeSortNumbers}.
+   */
   public enum SortNumberPrecision {
     /** Rows with equal numbers have equal values. */
     EXACT,
@@ -183,11 +186,11 @@ public abstract sealed class ColumnStore
   }
 
   /**
-   * Computes a sort number for each of {@code rows[from…end-1]}. A sort number is a signed long; a
-   * row with a smaller number has a smaller value. Unlike a sort prefix, the number also depends on
-   * the other rows of the call. For example, the number leaves out the leading bytes that the
-   * strings of all these rows share. Numbers from different calls therefore cannot be compared.
-   * Numbers of NULL rows are arbitrary.
+   * Computes a sort number for each of {@code rows[from…end-1]}. A sort number is a signed long
+   * that a sort compares in place of the value: a row with a smaller sort number has a smaller
+   * value. Unlike a sort prefix, the number also depends on the other rows of the call. For
+   * example, the number leaves out the leading bytes that the strings of all these rows share.
+   * Numbers from different calls therefore cannot be compared. Numbers of NULL rows are arbitrary.
    *
    * @param numbers receives the numbers at indexes {@code from} (inclusive) to {@code end}
    *     (exclusive)

@@ -10,10 +10,10 @@ import io.nyala.spi.vector.Vector;
 import io.nyala.spi.vector.VectorBatch;
 
 /**
- * Estimates the size of rows when each row has its own copy of its values. Many rows of a batch may
- * share one long value, for example after a join. A copy repeats that value for each row, and can
- * be much larger than the batch. Code that stores or sends rows therefore copies only a limited
- * number of rows at a time.
+ * Estimates how large rows become when they are copied, so that each row has its own copy of its
+ * values. Many rows of a batch may share one long value, for example after a join. A copy repeats
+ * that value for each row, and can be much larger than the batch. Code that stores or sends rows
+ * therefore copies only a limited number of rows at a time.
  */
 public final class CopiedRowSize {
   private static final int FIXED_BYTES_PER_VALUE = 16;

@@ -49,6 +49,7 @@ public record DecodedColumn(FlatVector base, int @Nullable [] ids, int size) {
     return base.nulls();
   }
 
+  /** Returns the position in {@code base} that holds the value of the given row. */
   public int basePosition(int position) {
     return ids == null ? position : ids[position];
   }

@@ -16,7 +16,7 @@ public final class IntPages {
   private int[][] pages = {new int[INITIAL_LENGTH]};
   private long heapBytes = VectorSizes.of(pages[0]);
 
-  /** Makes elements 0 to {@code count - 1} addressable. */
+  /** Grows the array, if necessary, so that it holds at least {@code count} elements. */
   public void ensureCapacity(int count) {
     if (count <= PAGE_LENGTH) {
       int[] first = pages[0];

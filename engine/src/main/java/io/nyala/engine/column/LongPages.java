@@ -16,7 +16,7 @@ public final class LongPages {
   private long[][] pages = {new long[INITIAL_LENGTH]};
   private long heapBytes = VectorSizes.of(pages[0]);
 
-  /** Makes elements 0 to {@code count - 1} addressable. */
+  /** Grows the array, if necessary, so that it holds at least {@code count} elements. */
   public void ensureCapacity(int count) {
     if (count <= PAGE_LENGTH) {
       long[] first = pages[0];

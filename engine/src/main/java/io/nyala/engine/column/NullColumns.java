@@ -5,7 +5,7 @@ import io.nyala.spi.expression.Expression.Literal;
 import io.nyala.spi.type.DataType;
 import io.nyala.spi.vector.Vector;
 
-/** Columns in which every position is NULL. */
+/** Creates columns in which every value is NULL. */
 public final class NullColumns {
   private NullColumns() {}
 

@@ -7,8 +7,8 @@ public enum NullMatch {
   /** NULL matches only NULL, as with {@code <=>} and in grouping. */
   EQUAL,
   /**
-   * NULL matches everything, because NULL stands for an unknown value that may be equal. If the IN
-   * predicate finds no equal value, it uses this mode to decide whether its result is NULL or
+   * NULL matches everything, because NULL stands for an unknown value that may be equal. When the
+   * IN predicate finds no equal value, it uses this mode to decide whether the result is NULL or
    * false.
    */
   POSSIBLE

@@ -73,7 +73,7 @@ public final class RowStore {
   }
 
   /**
-   * Returns the leading row numbers of {@code order[from…end-1]} that fit into one batch. The
+   * Returns the first row numbers of {@code order[from…end-1]}, as many as fit into one batch. The
    * number of rows is halved until the batch from {@link #gather} would take at most {@code 2 *
    * targetBytes}, or until only one row is left.
    */

@@ -46,6 +46,7 @@ public record EngineConfig(
   public record BufferLimits(
       long partialAggregationBytes, long localExchangeBytes, long outputBytes, long fetchBytes) {}
 
+  /** The value of {@code rowsBeforeCompilation} that makes the engine interpret all expressions. */
   public static final int NEVER_COMPILED = Integer.MAX_VALUE;
 
   public static final ConfigKey<Integer> WORKER_THREADS =

@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The resource pools that are configured in the site file. Outside the site file, a coordinator can
- * have further pool definitions, with rules that assign statements to those pools. A statement goes
- * to a pool of the site file only if no such rule matches. Two resources are divided among the
- * pools in proportion to their weights: the slots for running queries, and the time of the
- * executors' worker threads. Immutable.
+ * The resource pools that are configured in the site file, which is the server's configuration
+ * file. An administrator can define further pools on the coordinators, with rules that assign
+ * statements to those pools. A statement goes to a pool of the site file only if no such rule
+ * matches. Two resources are divided among the pools in proportion to their weights: the slots for
+ * running queries, and the time of the executors' worker threads. Immutable.
  *
  * @param weights the weight of each pool, keyed by user or group name. A query belongs to the first
  *     pool that is named after the query's user or one of the user's groups.
@@ -39,11 +39,16 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
           Optional.of(""),
           "",
           "name=weight, weights from 1 to " + MAX_WEIGHT,
-          "Simple resource pools that have only a weight, as in etl=1,analysts=4. Each pool is named"
-              + " after a user or a group. This key applies only to a statement that matches no rule"
-              + " of the pool definition (nyala.pools.file or REST). Such a statement belongs to the"
-              + " first pool that is named after its user or one of the user's groups, and otherwise"
-              + " to a personal pool of weight 1. If the pool definition has a pool of the same name,"
+          "Simple resource pools that have only a weight, as in etl=1,analysts=4. Each pool is"
+              + " named"
+              + " after a user or a group. This key applies only to a statement that matches no"
+              + " rule"
+              + " of the pool definition (nyala.pools.file or REST). Such a statement belongs to"
+              + " the"
+              + " first pool that is named after its user or one of the user's groups, and"
+              + " otherwise"
+              + " to a personal pool of weight 1. If the pool definition has a pool of the same"
+              + " name,"
               + " that pool's share and limits apply. Set this key on coordinators and executors.",
           Pools::parse);
 
@@ -55,7 +60,8 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
       ConfigKey.string(
           "nyala.http.administrators",
           "admin",
-          "Short names of the users who can see the queries, pools and costs of all users and change"
+          "Short names of the users who can see the queries, pools and costs of all users and"
+              + " change"
               + " the pool definition, comma-separated. An"
               + " overloaded coordinator keeps some connections, sessions, threads and query"
               + " slots for these users.");
@@ -122,7 +128,10 @@ public record Pools(Map<String, Integer> weights, Set<String> administrators) {
         pool.name(), pool.weight(), query.user(), "", administrators.contains(query.user()));
   }
 
-  /** Returns the first pool that is named after the user or a group, or else a personal pool. */
+  /**
+   * Returns the first pool that is named after the user or one of the user's groups. If there is
+   * none, returns a pool of weight 1 for this user alone.
+   */
   public PoolShare poolOf(String user, Set<String> groups) {
     for (Map.Entry<String, Integer> entry : weights.entrySet()) {
       if (entry.getKey().equals(user) || groups.contains(entry.getKey())) {

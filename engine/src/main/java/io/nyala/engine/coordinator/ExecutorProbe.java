@@ -18,8 +18,8 @@ import java.util.function.Function;
 
 /**
  * Finds the executors on which a query can be retried. An executor is often lost together with its
- * host or rack, so other executors may be lost too. A retry that included another lost executor
- * would fail too, after a timeout. The probe therefore pings all executors first.
+ * host or rack, so other executors may be lost as well. A retry that included such an executor
+ * would fail again, and only after a timeout. The probe therefore pings all executors first.
  *
  * @param timeout how long to wait for an executor's answer. An executor that stays silent is marked
  *     as a suspect, and gets no new work until it answers a ping
@@ -33,9 +33,9 @@ record ExecutorProbe(
   private static final long GRACE_MILLIS = 1_000;
 
   /**
-   * Returns the executors that answer. If none does, the probe is repeated once after a second,
-   * because a pause of this coordinator (such as a long GC) makes all executors look unresponsive
-   * until they answer again. The future never completes exceptionally.
+   * Pings all executors, and returns those that answer. If no executor answers, the probe is
+   * repeated once after a second, because a pause of this coordinator (such as a long GC) makes all
+   * executors look unresponsive until they answer again. The future never completes exceptionally.
    */
   CompletableFuture<List<ExecutorNode>> answeringExecutors() {
     return pingAll()

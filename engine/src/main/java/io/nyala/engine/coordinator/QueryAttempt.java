@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to run a query: the tasks on the executors and the client that fetches the result.
- * Attempts are numbered from 0. That number, the attempt index, distinguishes this attempt's task
- * output from the output of earlier attempts. Thread-safe.
+ * One attempt to run a query: the tasks on the executors, and the exchange client with which the
+ * coordinator fetches their result. Attempts are numbered from 0. That number, the attempt index,
+ * distinguishes this attempt's task output from the output of earlier attempts. Thread-safe.
  */
 final class QueryAttempt {
   /**
@@ -118,7 +118,8 @@ final class QueryAttempt {
   }
 
   /**
-   * Starts polling the status of the tasks and fetching the result. Call it after {@link #start}.
+   * Starts polling the status of the tasks and fetching the result. Call this method after {@link
+   * #start}.
    */
   void watchAndFetch() {
     remoteQueries.forEach(RemoteQuery::watchStatus);
@@ -126,8 +127,8 @@ final class QueryAttempt {
   }
 
   /**
-   * Stops the attempt's tasks and frees their resources on all executors. The future completes,
-   * never exceptionally, when that is done.
+   * Stops the attempt's tasks and frees their resources on all executors. The future completes when
+   * the resources are freed, and never fails.
    */
   CompletableFuture<Void> release() {
     resultClient.close();

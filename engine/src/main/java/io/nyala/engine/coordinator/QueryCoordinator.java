@@ -113,15 +113,15 @@ public final class QueryCoordinator {
     return admission.waitingQueryCount();
   }
 
-  /** Returns the running and waiting queries of each pool that has any. */
+  /** Returns the numbers of running and waiting queries for each resource pool that has queries. */
   public Map<String, FairSlotQueue.PoolLoad> loadByPool() {
     return admission.loadByPool();
   }
 
   /**
-   * Collects from each executor the resource costs that no query's status message has carried, such
-   * as the cost of garbage collection. An executor reports each such cost only once. Does not
-   * block.
+   * Collects from each executor the resource costs that were not reported with the status of any
+   * query, such as the cost of garbage collection. An executor reports each such cost only once.
+   * Does not block.
    */
   public List<CompletableFuture<CostReport>> takeCostReports() {
     return executors().stream()

@@ -70,8 +70,9 @@ public final class QueryExecution {
   private static final int MAX_ATTEMPTS = 4;
 
   /**
-   * An executor that is draining (finishing its queries before it shuts down) refuses an attempt
-   * and runs no part of it. Up to this many refused attempts do not count towards MAX_ATTEMPTS.
+   * The number of refused attempts that do not count towards MAX_ATTEMPTS. An executor that is
+   * draining (finishing its queries before it shuts down) refuses an attempt and runs no part of
+   * it.
    */
   private static final int MAX_UNCOUNTED_REFUSALS = 16;
 
@@ -467,7 +468,8 @@ public final class QueryExecution {
   }
 
   /**
-   * Returns the time for which the query has run, in all attempts. Time in the queue is left out.
+   * Returns how long the query has run, over all attempts and without its time in the admission
+   * queue.
    */
   public long runningNanos() {
     synchronized (lock) {
@@ -588,8 +590,8 @@ public final class QueryExecution {
 
     /**
      * Handles the loss of an executor after the first row was returned. Asks the consumer of the
-     * result to discard all rows received so far. Retries the query if the consumer does so, and
-     * fails the query otherwise.
+     * result to discard all rows received so far. Retries the query if the consumer discards the
+     * rows, and fails the query otherwise.
      */
     private void handlePendingExecutorLoss() {
       QueryAttempt failedAttempt;

@@ -7,7 +7,8 @@ package io.nyala.engine.coordinator;
  *     limit that is configured on the executors
  * @param batchRows rows per batch; 0 to use the value that is configured on the executors
  * @param mayCompileExpressions whether executors are allowed to compile expressions. If true, each
- *     executor decides whether to compile. If false, all expressions are interpreted.
+ *     executor's configuration decides whether it compiles them. If false, all expressions are
+ *     interpreted.
  * @param forcedSpill whether operators spill to disk even if they have enough memory; used in tests
  * @param maxExecutors maximum number of executors that run the query; 0 to use all executors
  */

@@ -38,7 +38,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a query that runs on one executor, seen from the coordinator. Thread-safe. */
+/**
+ * Lets the coordinator create, start, watch and release the tasks that a query runs on one
+ * executor. Thread-safe.
+ */
 final class RemoteQuery {
   /**
    * The advice at the end of the error message for a lost executor. {@link
@@ -172,8 +175,8 @@ final class RemoteQuery {
   }
 
   /**
-   * Creates and starts the tasks in one call, instead of {@link #create} and {@link #start}. Only
-   * for queries that run on a single executor.
+   * Creates and starts the tasks in one call, instead of {@link #create} and {@link #start}. Use
+   * this method only for a query that runs on a single executor.
    *
    * @param maxResultBytes maximum total size of the result pages that the executor may include in
    *     its response
@@ -206,9 +209,9 @@ final class RemoteQuery {
   }
 
   /**
-   * Charges new cost to the cost meter. A status reports the query's total cost so far, so only the
-   * increase over the cost already charged is added. An older status that arrives late adds
-   * nothing.
+   * Adds the query's resource cost since the previous status to the cost meter. A status reports
+   * the query's total cost so far, so only the increase over the cost already charged is added. An
+   * older status that arrives late adds nothing.
    */
   private void chargeCost(QueryStatus status) {
     Cost increase;

@@ -6,8 +6,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a query's result. Never blocks. Not thread-safe. Read it in this way: {@code while
- * (!isFinished()) { batch = poll(); if (batch == null) wait for whenReadable(); }}
+ * Delivers the rows of a query's result to a consumer. No method blocks. Not thread-safe. Read it
+ * in this way: {@code while (!isFinished()) { batch = poll(); if (batch == null) wait for
+ * whenReadable(); }}
  */
 public interface ResultStream extends AutoCloseable {
   /**

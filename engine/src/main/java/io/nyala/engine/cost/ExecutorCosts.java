@@ -100,7 +100,10 @@ public final class ExecutorCosts {
       }
     }
 
-    /** Returns the total so far, which the caller sends to the coordinator. */
+    /**
+     * Returns the query's total cost so far, and records that total as reported. The caller sends
+     * the total to the coordinator.
+     */
     public synchronized Cost report() {
       if (!isClosed) {
         meter.chargeCallingThread();

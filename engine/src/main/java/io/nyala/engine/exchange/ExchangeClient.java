@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches the pages (serialized batches) of one output partition from several producing tasks.
  * Received pages are buffered until they are polled. While the buffer has room, the client keeps
- * one fetch in flight for each producer. Thread-safe: several threads may poll it.
+ * one fetch in flight for each producer. Thread-safe: several threads may poll the same client.
  */
 public final class ExchangeClient implements AutoCloseable {
   /**
@@ -119,7 +119,7 @@ public final class ExchangeClient implements AutoCloseable {
    * Creates a client for the result of a query.
    *
    * <p>The buffered results of all queries share one memory limit. One user who reads results
-   * slowly can fill that memory, and the queries of other users must not fail as a result. When the
+   * slowly can fill that memory, and that must not make the queries of other users fail. When the
    * memory is nearly full, this client therefore fetches only one page at a time from each
    * producer. The client also waits for free memory instead of failing.
    */
@@ -134,8 +134,8 @@ public final class ExchangeClient implements AutoCloseable {
   }
 
   /**
-   * Adds pages that the producer has already sent in the response that started the query. Only for
-   * a client with a single producer. Call it before {@link #start}.
+   * Adds pages that the producer has already sent in the response that started the query. Call this
+   * method only on a client with a single producer, and before {@link #start}.
    */
   public void addInitialPages(FetchedPages first) {
     synchronized (lock) {

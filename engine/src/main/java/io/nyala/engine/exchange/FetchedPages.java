@@ -19,8 +19,8 @@ public record FetchedPages(List<Page> pages, boolean finished) {
    * Serializes this response for a consumer in another process.
    *
    * @param wasReadyImmediately whether the producer had the pages ready when the request arrived.
-   *     Only then does the response time show the network speed, so the consumer measures no other
-   *     responses
+   *     The consumer measures the network speed only from such responses, because the time of other
+   *     responses includes waiting for the producer
    */
   public ByteBuffer encode(boolean wasReadyImmediately) {
     long bytes = 16;

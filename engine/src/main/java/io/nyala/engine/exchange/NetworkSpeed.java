@@ -7,8 +7,9 @@ package io.nyala.engine.exchange;
  * <p>A response is measured only if the producer had the pages ready when the request arrived. Time
  * spent waiting for the producer is thus not counted.
  *
- * <p>The fastest recent measurement is used. A slow response may be caused by a busy CPU instead of
- * a slow network, and compression would then only add to the CPU load. Thread-safe.
+ * <p>The reported speed is the fastest of the recent measurements. A slow response may be caused by
+ * a busy CPU instead of a slow network, and compression would then only add to the CPU load.
+ * Thread-safe.
  */
 public final class NetworkSpeed {
   /**

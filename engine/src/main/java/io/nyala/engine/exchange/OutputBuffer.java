@@ -64,8 +64,9 @@ public final class OutputBuffer implements TaskOutput {
     private long firstToken;
 
     /**
-     * Pages with a token below this value are delivered without waiting for more pages. These pages
-     * have been flushed or were already sent once.
+     * Pages with a token below this value are delivered without waiting for more pages. Either
+     * {@link OutputBuffer#flush} has released these pages, or the buffer was full, or they were
+     * already sent once.
      */
     private long flushedUpToToken;
 
@@ -115,8 +116,8 @@ public final class OutputBuffer implements TaskOutput {
   }
 
   /**
-   * Declares that a consumer runs in this process, so that its pages need no encoding. Call it
-   * before the first page is added.
+   * Declares that a consumer runs in this process, so that its pages need no encoding. Call this
+   * method before the first page is added.
    */
   public void markConsumerLocal(int partition) {
     consumerQueues.get(partition).local = true;
@@ -214,12 +215,12 @@ public final class OutputBuffer implements TaskOutput {
   }
 
   /**
-   * Returns whether a fetch can be answered now. The first page is delivered at once, so that the
-   * consumer has work. Later pages for a remote consumer are collected into larger responses. A
-   * response is sent when it is as large as all earlier responses together, or has reached {@link
-   * #TARGET_RESPONSE_BYTES}. Responses thus double in size up to that limit. The doubling bounds
-   * the delay: at a steady rate of output, a page waits at most as long as the task has been
-   * running.
+   * Returns whether a fetch can be answered now. The task's first page is delivered at once, so
+   * that the consumer can start to work. Later pages for a remote consumer are collected into
+   * larger responses. A response is sent when it is as large as all earlier responses together, or
+   * has reached {@link #TARGET_RESPONSE_BYTES}. Responses thus double in size up to that limit. The
+   * doubling bounds the delay: at a steady rate of output, a page waits at most as long as the task
+   * has been running.
    */
   private boolean canAnswerFetch(ConsumerQueue partition) {
     if (partition.pages.isEmpty()) {

@@ -10,16 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Combines small batches into larger ones, separately for each receiver. A receiver may get only a
- * few rows of each batch. These rows are held back, without being copied, until there are enough
- * rows to send together. {@link #flush} sends everything that is held back. The rows for a receiver
- * keep their order. Not thread-safe.
+ * Combines small batches into larger ones, separately for each receiver. When a batch is divided
+ * among many receivers, each receiver may get only a few rows. These rows are held back, without
+ * being copied, until there are enough rows to send together. {@link #flush} sends everything that
+ * is held back. The rows for a receiver keep their order. Not thread-safe.
  */
 public final class RowCoalescer {
   /**
-   * Sets the smallest batch that is worth sending alone, which has {@code batchRows /
-   * MIN_BATCH_DIVISOR} rows. Such a batch is sent at once, unless earlier rows are held back for
-   * its receiver.
+   * A batch with at least {@code batchRows / MIN_BATCH_DIVISOR} rows is large enough to be sent
+   * alone. Such a batch is sent at once, unless earlier rows are held back for its receiver.
    */
   private static final int MIN_BATCH_DIVISOR = 8;
 

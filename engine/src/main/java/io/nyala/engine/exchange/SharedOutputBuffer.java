@@ -178,8 +178,8 @@ public final class SharedOutputBuffer implements TaskOutput {
   }
 
   /**
-   * Answers each waiting fetch with an empty response, so that the readers fetch again. The new
-   * pages are left to that next fetch, because they may have to be read from disk.
+   * Answers each waiting fetch with an empty response, so that the readers fetch again. The readers
+   * get the new pages only in that next fetch, because they may have to be read from disk.
    */
   private void wakeReaders(List<Runnable> completions) {
     for (ReaderState reader : readers) {

@@ -1,7 +1,7 @@
 /**
- * The interface through which operators evaluate expressions over batches. Its implementations are
- * in {@code io.nyala.engine.codegen}. Read {@link io.nyala.engine.expression.ColumnEvaluator}
- * first.
+ * Defines the interface through which operators evaluate expressions over batches. The
+ * implementations are in {@code io.nyala.engine.codegen}. Read {@link
+ * io.nyala.engine.expression.ColumnEvaluator} first.
  */
 @NullMarked
 package io.nyala.engine.expression;

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * A separate process (the worker) that runs user-defined functions, together with the threads that
  * write the worker's requests and read its replies and error output.
  *
- * <p>For each function call of a query, an operator opens an evaluation in the worker. An
- * evaluation is an instance of the function. Each evaluation has a numeric ID and receives many
+ * <p>For each call of a function in a query's text, an operator opens an evaluation in the worker.
+ * An evaluation is an instance of that function. Each evaluation has a numeric ID and receives many
  * batches. The replies for one evaluation arrive in the order of its requests. Thread-safe; only
  * {@link #start} blocks.
  */
@@ -229,7 +229,8 @@ final class FunctionProcess {
         WorkerMessage message = WorkerMessage.read(in, WorkerMessage.MAX_REPLY_BYTES);
         CompletableFuture<ByteBuffer> reply = takePendingReply(message.evaluationId());
         if (reply == null) {
-          throw new IOException("the worker process sent a reply that no request is waiting for");
+          throw new IOException(
+              "the worker process sent a reply although no request was waiting for one");
         }
         if (message.kind() == Kind.FAILED) {
           reply.completeExceptionally(
@@ -275,8 +276,8 @@ final class FunctionProcess {
   }
 
   /**
-   * Drains the standard error stream of the worker. Output from before the worker is ready is kept,
-   * because it explains a failed start. Later output is discarded.
+   * Drains the standard error stream of the worker. Keeps the output that arrives before the worker
+   * is ready, because that output explains a failed start. Later output is discarded.
    */
   private void readErrorOutput() {
     byte[] buffer = new byte[4096];

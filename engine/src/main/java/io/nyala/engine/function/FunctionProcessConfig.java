@@ -15,7 +15,7 @@ import java.util.List;
  * @param switchUserCommand command and arguments that run the worker as another user
  * @param workerClassPath the directory that contains the worker's own jars, or a class path
  * @param memoryMegabytes heap size of one worker
- * @param batchTimeout time limit for one batch of rows
+ * @param batchTimeout the time limit for a function to process one batch of rows
  * @param maxWorkers largest number of worker processes
  * @param idleTimeout time after which an idle worker is stopped
  */

@@ -225,7 +225,10 @@ public final class FunctionProcessPool implements UserFunctionWorkers, AutoClose
     return lease;
   }
 
-  /** Fails if a user already holds half of the workers. The caller must hold the lock. */
+  /**
+   * Fails if the user's queries already use half of the maximum number of workers. The caller must
+   * hold the lock.
+   */
   private void checkUserWorkerLimit(String user) {
     long workersInUse = leases.keySet().stream().filter(key -> key.user().equals(user)).count();
     if (workersInUse >= (config.maxWorkers() + 1) / 2) {

@@ -30,8 +30,8 @@ final class RemoteEvaluation implements Evaluation {
   private final CancellationToken.Registration cancellationRegistration;
 
   /**
-   * The worker's reply to the request that opens this evaluation. Fails if the function's result
-   * type has changed.
+   * The worker's reply to the request that opens this evaluation, that is, creates the function's
+   * instance. The future fails if the function's result type has changed.
    */
   private final CompletableFuture<ByteBuffer> openReply;
 

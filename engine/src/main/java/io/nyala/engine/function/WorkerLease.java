@@ -45,7 +45,7 @@ final class WorkerLease {
     return evaluationCount == 0;
   }
 
-  /** Returns a number that is unique among all evaluations. */
+  /** Returns a new evaluation id, which is unique within this process. */
   int nextEvaluationId() {
     return LAST_EVALUATION_ID.incrementAndGet();
   }

@@ -112,9 +112,9 @@ final class ColumnGroupTable implements GroupTable {
   }
 
   /**
-   * Compares the pending rows with their candidates. A row that matches gets its group number in
-   * {@code result}. Rows that differ stay in {@code pending}. Returns the number of rows that are
-   * still pending.
+   * Compares the pending rows with their candidates. A row that matches gets the candidate's group
+   * number in {@code result}. Rows that differ stay in {@code pending}. Returns the number of rows
+   * that are still pending.
    */
   private int compareWithCandidates(
       DecodedColumn[] keys,

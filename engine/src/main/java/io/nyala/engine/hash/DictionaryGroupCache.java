@@ -24,8 +24,8 @@ final class DictionaryGroupCache {
   private FlatVector[] dictionaries = {};
 
   /**
-   * For each combination of dictionary entries, its group number plus 1, or {@link #NOT_LOOKED_UP}
-   * or {@link #LOOKUP_PENDING} if the group is not known yet.
+   * For each combination of dictionary entries, its group number plus 1. If the group is not known
+   * yet, the value is {@link #NOT_LOOKED_UP} or {@link #LOOKUP_PENDING}.
    */
   private int[] groupByCombination = {};
 

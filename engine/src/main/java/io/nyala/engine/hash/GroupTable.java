@@ -54,8 +54,8 @@ public sealed interface GroupTable permits LongGroupTable, PackedGroupTable, Col
 
   /**
    * Returns an upper bound for the additional heap bytes that {@link #findOrAddGroups} needs for
-   * {@code count} rows. Unlike the other overload, this one does not count the memory for the key
-   * values.
+   * {@code count} rows. Unlike the other overload, this method does not count the memory for the
+   * key values.
    */
   long growthBytes(int count);
 

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyPacking {
   /**
-   * Maximum number of spare bits per key. Keys get spare bits only if the code does not use all 64
-   * bits. Spare bits let later values fit even if they are outside the range seen so far.
+   * Maximum number of spare bits per key. Keys get spare bits only if their ranges leave some of
+   * the 64 bits unused. Spare bits let later values fit even if they are outside the range seen so
+   * far.
    */
   private static final int SPARE_BITS = 3;
 
@@ -176,7 +177,8 @@ final class KeyPacking {
    * becomes 0x01_41_42. The position of the marker bit gives the length of the string.
    *
    * @param allowsOversizedStrings if true, a string of more than seven bytes becomes 0, and so
-   *     matches no packed string. The marker bit keeps the number of every shorter string above 0
+   *     matches no packed string. Because of the marker bit, every shorter string becomes a long
+   *     above 0
    * @return null if a string has more than seven bytes and {@code allowsOversizedStrings} is false
    */
   static DecodedColumn @Nullable [] toNumbers(

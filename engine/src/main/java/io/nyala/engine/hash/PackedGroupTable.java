@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A hash table for keys that consist of numbers and short strings. All key columns of a row are
  * packed into one long. That long is called the row's code (see {@link KeyPacking}). If a new value
- * does not fit into the bits assigned to its column, all groups are packed again with more bits. If
- * 64 bits are not enough, all groups move permanently to the fallback table, a {@link
+ * does not fit into the bits assigned to its column, the keys of all groups are packed again with
+ * more bits. If 64 bits are not enough, all groups move permanently to the fallback table, a {@link
  * ColumnGroupTable}.
  */
 final class PackedGroupTable implements GroupTable {

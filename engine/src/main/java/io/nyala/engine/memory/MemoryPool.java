@@ -39,8 +39,9 @@ public final class MemoryPool implements MemoryContext {
   private final AtomicLong peakReservedBytes = new AtomicLong();
 
   /**
-   * Measures memory use over time (bytes multiplied by how long they are held). It is told of each
-   * change of {@link #totalReservedBytes}. Null unless {@link #measureWith} has been called.
+   * Measures memory use over time (bytes multiplied by how long they are held). This account
+   * reports each change of {@link #totalReservedBytes} to it. Null unless {@link #measureWith} has
+   * been called.
    */
   private volatile @Nullable MemoryIntegral usageOverTime;
 
@@ -271,9 +272,9 @@ public final class MemoryPool implements MemoryContext {
   }
 
   /**
-   * Returns a description of the whole tree of accounts, to be logged when memory has run out. The
-   * description has one line per account, indented by depth. Accounts with less than a hundredth of
-   * the total are left out.
+   * Describes the whole tree of accounts. Callers log the description when memory has run out. The
+   * description has one line per account, indented by depth. Accounts that hold less than 1 percent
+   * of all reserved bytes are left out.
    */
   public String describeTree() {
     MemoryPool top = this;

@@ -40,9 +40,9 @@ public record OperatorContext(
   }
 
   /**
-   * Chooses the rows of the store {@code rows} that form the next output batch. Takes row numbers
-   * from {@code order}, starting at index {@code from}, until the batch is full or the index {@code
-   * end} is reached.
+   * Chooses the stored rows that form the next output batch, and returns their row numbers. Takes
+   * row numbers from {@code order}, starting at index {@code from}, until the batch is full or the
+   * index {@code end} is reached.
    */
   public int[] chooseOutputRows(RowStore rows, int[] order, int from, int end) {
     int maxRows = Math.min(end - from, batchRows(rows.heapBytes(), rows.size()));

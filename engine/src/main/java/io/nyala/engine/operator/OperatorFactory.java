@@ -13,8 +13,8 @@ public interface OperatorFactory {
   int planNodeId();
 
   /**
-   * Returns the operator's name for the profile and for memory errors, such as {@code
-   * HashAggregation}.
+   * Returns the operator's name, such as {@code HashAggregation}, for the query profile and for
+   * memory errors.
    */
   String name();
 

@@ -66,7 +66,7 @@ public abstract class SpillingOperator implements Operator {
    */
   protected abstract @Nullable VectorBatch nextOutputBatch();
 
-  /** Releases all resources, see {@link #close}. Called once. */
+  /** Releases all resources of the subclass. {@link #close} calls this method once. */
   protected abstract void releaseResources();
 
   /**
@@ -104,8 +104,8 @@ public abstract class SpillingOperator implements Operator {
   }
 
   /**
-   * Returns whether the input has ended. Even then, the last batch may still be waiting for memory,
-   * and is not yet among the collected rows.
+   * Returns whether the input has ended. The last input batch may nevertheless still be waiting for
+   * memory, in which case its rows have not been collected yet.
    */
   protected final boolean isFinishing() {
     return finishing;

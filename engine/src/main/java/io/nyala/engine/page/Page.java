@@ -16,7 +16,10 @@ public sealed interface Page {
 
   VectorBatch batch();
 
-  /** Returns the binary form, see {@link PageCodec} and {@link PageCompressor}. */
+  /**
+   * Returns the page in its binary form. The format is described in {@link PageCodec} and {@link
+   * PageCompressor}.
+   */
   byte[] encoded();
 
   /**

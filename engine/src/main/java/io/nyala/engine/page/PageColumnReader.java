@@ -17,7 +17,10 @@ import io.nyala.spi.wire.WireReader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the columns that {@link PageColumnWriter} writes. */
+/**
+ * Reads one column of a page (a serialized batch), in the format that {@link PageColumnWriter}
+ * writes.
+ */
 final class PageColumnReader {
   private PageColumnReader() {}
 

@@ -159,8 +159,8 @@ final class PageColumnWriter {
   }
 
   /**
-   * Writes a boolean that indicates whether the column has NULLs. If it has, one bit per row
-   * follows. Returns the NULL flag of each row, or null if the column has no NULLs.
+   * Writes a boolean that indicates whether the column has NULLs. If the column has NULLs, one bit
+   * per row follows. Returns the NULL flag of each row, or null if the column has no NULLs.
    */
   private static boolean @Nullable [] writeNulls(WireWriter out, DecodedColumn column, int count) {
     boolean[] nulls = null;

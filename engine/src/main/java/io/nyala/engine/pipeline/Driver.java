@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Moves batches through a chain of operators. The first operator is a source, the last one is a
- * sink. Not thread-safe: {@link DriverRunner} makes sure that only one thread at a time runs a
- * driver.
+ * Moves batches through a chain of operators. A driver is one parallel instance of a pipeline. Its
+ * first operator is a source, and its last operator is a sink. Not thread-safe: {@link
+ * DriverRunner} makes sure that only one thread at a time runs a driver.
  */
 public final class Driver implements AutoCloseable {
   /**

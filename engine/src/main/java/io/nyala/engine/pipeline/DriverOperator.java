@@ -8,9 +8,10 @@ import io.nyala.spi.vector.VectorBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator in a {@link Driver}, with its memory pool and its statistics. The memory of each
- * output batch is reserved in this operator's pool until the next batch is requested. By then the
- * later operators have either dropped the batch or reserved its memory in their own pools.
+ * An operator in a {@link Driver} (a running chain of operators), together with the operator's
+ * memory pool and its statistics. The memory of each output batch is reserved in this operator's
+ * pool until the next batch is requested. By then the later operators have either dropped the batch
+ * or reserved its memory in their own pools.
  */
 public final class DriverOperator {
   private final Operator operator;

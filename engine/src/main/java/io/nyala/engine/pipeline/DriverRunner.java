@@ -7,9 +7,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one {@link Driver} on the worker pool. The driver alternates between being queued, running
- * and waiting. A call of {@link #wake} is not lost if it arrives while the driver is running: the
- * driver is then queued again. At most one thread at a time runs the driver. Thread-safe.
+ * Runs one {@link Driver} (a chain of operators) on the worker pool. The driver alternates between
+ * being queued, running and waiting. A call of {@link #wake} is not lost if it arrives while the
+ * driver is running: the driver is then queued again. At most one thread at a time runs the driver.
+ * Thread-safe.
  */
 public final class DriverRunner {
   private enum State {
@@ -40,7 +41,7 @@ public final class DriverRunner {
   private volatile boolean isQueuedAsBulk;
 
   /**
-   * Creates a runner that starts at the first {@link #wake}.
+   * Creates a runner. The driver does not run until the first call of {@link #wake}.
    *
    * @param onDone called once, on a worker thread, after the driver was closed; receives the
    *     failure or null

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * ones. A pool or level does not get extra time to make up for a period in which it was idle. Not
  * thread-safe.
  *
- * @param <T> the work of a driver
+ * @param <T> the type of a queued piece of work, such as a task that runs a driver
  */
 final class FairQueue<T> {
   /**
@@ -177,7 +177,8 @@ final class FairQueue<T> {
   }
 
   /**
-   * Removes and returns the next entry, or returns null if nothing waits.
+   * Removes and returns the work that should run next, or returns null if no eligible pool has
+   * waiting work.
    *
    * @param isEligible selects the pools to consider, by their names
    */

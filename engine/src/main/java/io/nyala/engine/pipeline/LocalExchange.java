@@ -30,7 +30,10 @@ public final class LocalExchange implements AutoCloseable {
   private final List<ArrayDeque<QueuedBatch>> queues = new ArrayList<>();
   private final int sourceCount;
 
-  /** The queues of closed sources. Nobody would take a batch from them. */
+  /**
+   * The indexes of the queues whose source has closed. A batch for such a queue is dropped, because
+   * no source would take it.
+   */
   private final BitSet closedQueues = new BitSet();
 
   private long queuedBytes;

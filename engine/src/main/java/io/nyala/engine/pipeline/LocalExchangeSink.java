@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last operator of a pipeline. It sends the rows to another pipeline of the same task. If
- * {@code hashColumns} is not empty, the hash of these columns selects the queue that receives a
- * row.
+ * {@code hashColumns} is not empty, the hash of these columns selects the queue of the {@link
+ * LocalExchange} that receives a row.
  */
 public final class LocalExchangeSink implements Operator {
   private final LocalExchange exchange;

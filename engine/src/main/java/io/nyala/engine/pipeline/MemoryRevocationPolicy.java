@@ -6,13 +6,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Decides when the operators of a query must free memory. Operators spill as soon as the query or
  * the process comes close to its memory limit, so that some memory remains for operators that
- * cannot spill. An operator can only be asked to free memory while its {@link Driver} runs. A
- * driver that cannot free any memory therefore wakes the query's other drivers, so that they check
- * their own operators. Thread-safe.
+ * cannot spill. An operator can only be asked to free memory while its {@link Driver} (the loop
+ * that runs a chain of operators) is running. A driver that cannot free any memory therefore wakes
+ * the query's other drivers, so that they check their own operators. Thread-safe.
  */
 public final class MemoryRevocationPolicy {
   /**
-   * An operator that could free fewer bytes is not asked to free memory, unless spilling is forced.
+   * An operator that could free fewer than this many bytes is not asked to free memory, unless
+   * spilling is forced.
    */
   private static final long MIN_REVOCABLE_BYTES = 1 << 16;
 
@@ -28,7 +29,8 @@ public final class MemoryRevocationPolicy {
    * Creates the policy of one query.
    *
    * @param memory the query's memory pool
-   * @param forcesSpill for tests: free memory early and often, whatever the limits are
+   * @param forcesSpill if true, operators free memory early and often, regardless of the memory
+   *     limits; used by tests
    * @param wakeAllDrivers wakes all drivers of the query
    */
   public MemoryRevocationPolicy(MemoryPool memory, boolean forcesSpill, Runnable wakeAllDrivers) {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * The fixed set of threads that runs all queries of the process. {@link WorkerSchedule} decides
  * which query runs next. A single call, such as sorting many rows, can occupy a thread for a long
  * time. Additional "relief" threads then run the <em>short work</em> that is waiting. Short work
- * consists of queries that have used little time so far, and of urgent work such as starting or
- * cancelling a query's tasks. Thread-safe.
+ * consists of the work of queries that have used little time so far, and of urgent work such as
+ * starting or cancelling a query's tasks. Thread-safe.
  */
 public final class WorkerPool implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
@@ -72,7 +72,10 @@ public final class WorkerPool implements AutoCloseable {
   private volatile boolean heavyPoolsMustYield;
   private volatile boolean closed;
 
-  /** Creates a pool with the default number of reserved processors, and starts its threads. */
+  /**
+   * Creates a worker pool and starts its threads. Uses the default value of the setting {@link
+   * ProcessorShares#RESERVED_PROCESSORS}.
+   */
   public WorkerPool(String name, int threadCount, Runnable onFatalError) {
     this(name, threadCount, ProcessorShares.DEFAULT_RESERVED_PROCESSORS, onFatalError);
   }
@@ -105,7 +108,10 @@ public final class WorkerPool implements AutoCloseable {
     return busySinceNanos.length();
   }
 
-  /** Runs a brief piece of work ahead of all queued work. Its time is not charged to any query. */
+  /**
+   * Runs a brief piece of work ahead of all queued work. The time that this work takes is not
+   * charged to any query.
+   */
   public void executeUrgently(Runnable task) {
     lock.lock();
     try {
@@ -129,8 +135,8 @@ public final class WorkerPool implements AutoCloseable {
 
   /**
    * Reports that a query of the given resource pool is about to start. If that pool is below its
-   * CPU share, the pools that have used up their share start to give up processors. The early
-   * notice lets them do so while the query's tasks are still being created.
+   * CPU share, the pools that have used up their share start to give up processors. Because of this
+   * early notice, processors can become free while the query's tasks are still being created.
    */
   public void announceQuery(PoolShare pool) {
     lock.lock();
@@ -166,7 +172,8 @@ public final class WorkerPool implements AutoCloseable {
    * <ul>
    *   <li>Short work is waiting, and the query itself is no longer short (it has left level 0 of
    *       the {@link FairQueue}).
-   *   <li>The query's pool has used up its CPU share, and another pool needs the processor.
+   *   <li>The query's resource pool has used up its CPU share, and another resource pool needs the
+   *       processor.
    * </ul>
    */
   boolean shouldYield(QueryWorkerTime queryTime) {
@@ -296,9 +303,10 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /**
-   * Updates the two flags that ask running queries to yield: whether short work is waiting, and
-   * whether heavy pools use too many threads. If short work is waiting, wakes the watchdog thread
-   * when either flag becomes true.
+   * Updates the two flags that ask running queries to yield. One flag says that short work is
+   * waiting. The other says that heavy pools (resource pools that have used up their CPU share) use
+   * too many threads. Wakes the watchdog thread if short work is waiting and one of the flags has
+   * just become true.
    */
   private void updateYieldRequests() {
     boolean hasShortWork =

@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which time slice a worker thread runs next. It applies three rules to resource pools:
+ * Decides which time slice (one turn of a query on a thread) a worker thread runs next. The
+ * schedule applies three rules to resource pools:
  *
  * <ol>
  *   <li>A pool that has reached its CPU cap waits, even if threads are idle.
@@ -24,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerSchedule {
   /**
-   * How long a pool still counts as busy after its last time slice. This time covers the gaps
-   * between the steps of a query, and the transfer of its result.
+   * How long a pool still counts as busy after its last time slice. This period bridges the pauses
+   * between the steps of a query, and the transfer of the query's result.
    */
   static final Duration GRACE_PERIOD = Duration.ofMillis(5);
 
   /**
-   * A pool with a CPU cap can save unused CPU time and spend it later in a burst. At most the
-   * allowance of this period can be saved.
+   * A pool with a CPU cap can save unused CPU time and spend it later in a burst. A pool can save
+   * at most the CPU time that its cap allows during a period of this length.
    */
   private static final long CAP_BURST_NANOS = 100_000_000;
 

@@ -10,7 +10,7 @@ import java.util.Map;
  * Configures work stealing for a task. After the task has finished its own splits, it may take
  * unstarted splits from certain other tasks. These other tasks are called lenders.
  *
- * @param host host name of the task's executor, as in HDFS block locations
+ * @param host host name of the task's executor, in the form that HDFS uses in block locations
  * @param rack rack of this host
  * @param lenders the lenders for each scan, keyed by the scan's plan node id. Lenders run on other
  *     executors and have enough splits to give some away.

@@ -3,8 +3,8 @@ package io.nyala.engine.profile;
 import java.util.Locale;
 
 /**
- * The counters of an operator. Their order is part of the wire format: add new ones at the end
- * only.
+ * The counters of an operator. The order of the constants is part of the wire format, so add new
+ * counters only at the end.
  */
 public enum Counter {
   INPUT_ROWS("input rows"),
@@ -54,15 +54,15 @@ public enum Counter {
   /** File bytes that were read from the executor's file cache instead of HDFS. */
   CACHED_BYTES("bytes from cache"),
   /**
-   * Probe rows that have a very frequent (skewed) join key and were therefore not sent to the task
-   * that hash partitioning selects.
+   * Probe rows of a join that have a very frequent (skewed) key. To spread the load, these rows
+   * were sent to another task than the one that hash partitioning selects.
    */
   SPREAD_ROWS("rows of frequent keys"),
   /** Splits that were taken over from another executor by work stealing. */
   SPLITS_TAKEN_OVER("splits taken over"),
   /**
-   * Rows that a partial aggregation passed on without grouping them. The aggregation does so if few
-   * rows have equal keys, because grouping would hardly reduce the number of rows.
+   * Rows that a partial aggregation passed on without grouping them. The aggregation skips the
+   * grouping if few rows have equal keys, because grouping would hardly reduce the number of rows.
    */
   UNGROUPED_ROWS("rows passed on ungrouped"),
   /**

@@ -9,11 +9,11 @@ import java.time.Duration;
 /**
  * The resource usage of an executor process at one moment, for the queries of all coordinators.
  *
- * @param reservedBytes the memory that queries hold
- * @param limitBytes the memory that queries may hold
+ * @param reservedBytes the memory that queries currently hold
+ * @param limitBytes the maximum memory that all queries together may hold
  * @param spillBytes the size of the spill files
  * @param cpuMillis the processor time of the process since its start
- * @param gcMillis the time of garbage collections since the start of the process
+ * @param gcMillis the time spent in garbage collection since the start of the process
  */
 public record ExecutorUsage(
     long queries,

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Run-time statistics of one operator, such as rows and time. The operator runs as several parallel
  * instances. A profile contains the sums over the instances in one task, or in several tasks.
  *
- * @param values one value per {@link Counter}, in the order of the constants
+ * @param values one value per {@link Counter}, in the order of the enum constants
  */
 // Safe: the array is indexed by Counter.ordinal(), and equals and hashCode compare its content.
 @SuppressWarnings({"ArrayRecordComponent", "EnumOrdinal"})

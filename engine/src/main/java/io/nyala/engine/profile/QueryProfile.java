@@ -50,10 +50,10 @@ public record QueryProfile(
   }
 
   /**
-   * Returns a redacted profile for a user who is not permitted to see some plan nodes. Examples are
-   * the nodes that implement a row filter of a security policy. The operators of the hidden nodes
-   * are omitted. A task that has no operators left is omitted too. In the remaining operators,
-   * counters are cleared if they would reveal something about hidden rows.
+   * Returns a redacted profile for a user from whom some plan nodes are hidden. Examples of hidden
+   * nodes are the nodes that implement a row filter of a security policy. The operators of the
+   * hidden nodes are omitted. A task that has no operators left is omitted too. In the remaining
+   * operators, counters are cleared if they would reveal something about hidden rows.
    *
    * @param hiddenNodeIds ids of the nodes to omit
    * @param nodeIdsWithoutRowCounts ids of the nodes that stay in the profile, but with their count

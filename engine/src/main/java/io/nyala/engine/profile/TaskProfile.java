@@ -12,7 +12,8 @@ import java.util.function.Predicate;
  * @param fragment id of the task's plan fragment
  * @param index index of the task among the tasks of its fragment
  * @param state name of the task's state, such as RUNNING or FINISHED
- * @param firstRowNanos time from the task's creation to its first row; -1 if it has had no rows
+ * @param firstRowNanos time from the task's creation to its first row; -1 if the task has not
+ *     received any rows, or if the profile is redacted
  * @param elapsedNanos time from the task's creation to its end, or to now if the task still runs
  */
 public record TaskProfile(

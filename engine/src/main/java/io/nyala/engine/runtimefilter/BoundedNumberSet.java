@@ -11,8 +11,9 @@ final class BoundedNumberSet {
   static final BoundedNumberSet NONE = new BoundedNumberSet(0);
 
   /**
-   * Capacity of the set. The set collects join keys, which are pushed down to file readers as an IN
-   * predicate. An IN list with more values than this would rarely let a reader skip a row group.
+   * Maximum number of distinct numbers in the set. The numbers are join keys, which are pushed down
+   * to file readers as an IN predicate. An IN list with more values than this would rarely let a
+   * reader skip a row group.
    */
   private static final int MAX_SIZE = 32;
 

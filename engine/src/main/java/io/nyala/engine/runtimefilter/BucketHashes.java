@@ -12,8 +12,8 @@ import java.util.BitSet;
 
 /**
  * The hashes of a join's build-side keys, computed with Hive's hash function for bucketed tables.
- * They are computed only for a small build side. A scan of a bucketed table uses these hashes to
- * skip the buckets that cannot contain a matching row. Immutable.
+ * The hashes are computed only for a small build side. A scan of a bucketed table uses these hashes
+ * to skip the buckets that cannot contain a matching row. Immutable.
  */
 final class BucketHashes {
   /**

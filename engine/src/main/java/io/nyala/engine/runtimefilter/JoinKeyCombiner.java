@@ -56,8 +56,8 @@ final class JoinKeyCombiner {
   }
 
   /**
-   * Reserves memory. Returns false if there is not enough, or if the query has ended and its memory
-   * context is closed. Keys from other executors can still arrive after the query has ended.
+   * Reserves memory. Returns false if there is not enough memory, or if the query has ended and its
+   * memory context is closed. Keys from other executors can still arrive after the query has ended.
    */
   private boolean tryReserve(long bytes) {
     try {

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   Join, task 2 ─┴─ keys ─→ executor 2: all keys → scans of the probe side
  * </pre>
  *
- * <p>A lost message does no harm: scans wait for a short time and then read without the filter. One
- * thread registers the filters while the tasks are planned. The class is thread-safe afterwards.
+ * <p>If a message is lost, results stay correct: scans wait for a short time and then read without
+ * the filter. While the tasks are planned, only one thread may use this object, to register the
+ * filters. After planning, the class is thread-safe.
  */
 public final class JoinKeyExchange {
   /** Exchanges no keys. Used for queries that run on a single executor. */
@@ -101,7 +102,7 @@ public final class JoinKeyExchange {
    *
    * @param otherExecutorCount number of other executors
    * @param memory memory account for the received keys and the resulting filters; the caller closes
-   *     it
+   *     the account
    * @param workers the threads that combine received keys
    * @param sendToOthers sends a message to all other executors, where {@link #receive} reads it
    */

@@ -14,9 +14,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of values of one join key over all build rows. Scans use it to skip probe rows that
- * cannot match. In this class, "numbers" are values that are stored as a {@code long}, such as
- * integers and dates.
+ * The set of all values that one join key has on the build side of a join. Scans use the set to
+ * skip probe rows that cannot match. In this class, "numbers" are values that are stored as a
+ * {@code long}, such as integers and dates.
  *
  * <p>If the values are numbers in a small range, the set is a bitmap of this range. Otherwise the
  * set is a Bloom filter in which all bits of a value are in the same 64-bit word (Putze, Sanders,
@@ -101,7 +101,7 @@ public final class RuntimeFilter {
    *
    * @param kind physical type of the column; must not be ARRAY, MAP or STRUCT
    * @param tryReserve reserves the given number of bytes before they are allocated, and returns
-   *     whether it succeeded
+   *     whether the reservation succeeded
    * @return null if there is not enough memory
    */
   static @Nullable RuntimeFilter of(
@@ -180,7 +180,7 @@ public final class RuntimeFilter {
   /**
    * Combines the keys of several tasks into one filter.
    *
-   * <p>A task with too many values sends only its minimum and maximum. If any task does so, the
+   * <p>A task with too many values sends only its minimum and maximum. If there is such a task, the
    * result depends on the type of the keys. For numbers, the combined filter checks only that a
    * value lies in the overall range. For other keys, the method returns null: such keys are
    * represented by hashes, and a range of hashes excludes almost nothing.

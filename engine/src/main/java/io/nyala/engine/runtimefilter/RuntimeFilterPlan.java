@@ -29,9 +29,9 @@ import java.util.Set;
 
 /**
  * Determines which joins provide runtime filters for which scans, among the tasks of a query on one
- * executor. Many kinds of joins drop the rows of their left (probe) input that have no match. The
- * scans below the left input of such a join can already drop the rows whose key does not occur in
- * the join's right (build) input:
+ * executor. A runtime filter is the set of a join's build-side keys. Many kinds of joins drop the
+ * rows of their left (probe) input that have no match. The scans below the left input of such a
+ * join can already drop the rows whose key does not occur in the join's right (build) input:
  *
  * <pre>
  * Join(l_partkey = p_partkey)            Join(l_partkey = p_partkey)
@@ -181,7 +181,8 @@ public final class RuntimeFilterPlan {
   }
 
   /**
-   * The runtime filter that will be attached to the scans that the search reaches.
+   * A runtime filter whose key is being traced from the join down to the scans. The filter is
+   * attached to each scan that the search reaches.
    *
    * @param fromOtherFragment whether the search has left the fragment of the join
    * @param coversAllTasks whether the filter contains the keys of all tasks of the join
@@ -200,9 +201,9 @@ public final class RuntimeFilterPlan {
      * Creates the search for one join key.
      *
      * @param taskHasAllBuildRows whether each task of the join's fragment has all build rows
-     * @param searchesOtherFragments whether to search other fragments. Only the first task of the
-     *     join on this executor does so, because the other tasks would attach the same filters
-     *     again.
+     * @param searchesOtherFragments whether to search other fragments. This is true only for the
+     *     first task of the join on this executor, because the other tasks would attach the same
+     *     filters again.
      */
     KeyTrace(
         JoinKeyExchange.KeyColumnId key,
@@ -302,12 +303,12 @@ public final class RuntimeFilterPlan {
           continue;
         }
         List<TaskSpec> producers = tasksByFragment.getOrDefault(fragment, List.of());
-        // If no task of that fragment runs here, its scans on other executors may still need the
-        // keys.
+        // If no task of the producing fragment runs on this executor, the fragment's scans on other
+        // executors may still need the keys.
         needsKeyExchange |= producers.isEmpty() && !taskHasAllBuildRows && keyExchange.isEnabled();
         for (TaskSpec producer : producers) {
-          // A SHARED fragment has several consumers. A filter from one consumer would drop rows
-          // that the other consumers need.
+          // A fragment with SHARED output routing has several consumers. A filter from one consumer
+          // would drop rows that the other consumers need.
           if (producer.fragment().outputRouting().kind() != OutputRouting.Kind.SHARED) {
             found |= followIntoProducer(producer, column, tracedFilter);
           }

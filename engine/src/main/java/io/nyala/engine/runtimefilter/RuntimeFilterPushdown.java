@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * statistics and the Bloom filters of a file, and skip row groups that cannot match. A condition
  * has the form {@code key BETWEEN 3 AND 90}, or {@code key IN (3, 17, 90)} if there are few keys.
  * Conditions are created only for integers, dates, and decimals whose unscaled value is stored in a
- * long. For other types, a runtime filter contains hashes instead of values. Stateless.
+ * long. For other types, a runtime filter contains hashes instead of values. This class has no
+ * mutable state.
  */
 public final class RuntimeFilterPushdown {
   /** Adds no conditions. */

@@ -58,13 +58,13 @@ public final class RuntimeFilterSlot {
     }
   }
 
-  /** Returns the filter. Null if it is not known yet, or if there is none. */
+  /** Returns the filter, or null if the join has not published it yet or cannot provide one. */
   @Nullable RuntimeFilter filter() {
     return filter;
   }
 
   /**
-   * Returns a future that completes, never exceptionally, when the slot is completed. If {@code
+   * Returns a future that completes when the slot is completed. The future never fails. If {@code
    * fromOtherFragment} is true (the join is in another fragment than the scan), the future also
    * completes after a timeout.
    */

@@ -17,8 +17,8 @@ public final class RuntimeRowFilter {
   public static final RuntimeRowFilter NONE = new RuntimeRowFilter(List.of());
 
   /**
-   * Number of rows that a filter must process before its effect is judged. After that, a filter
-   * that passes too many rows is disabled.
+   * Number of rows that a filter must process before it can be disabled for letting too many rows
+   * pass.
    */
   private static final long TRIAL_ROWS = 1 << 15;
 
@@ -64,8 +64,8 @@ public final class RuntimeRowFilter {
   }
 
   /**
-   * Returns a future that completes, never exceptionally, when the scan can start: each filter has
-   * been published, has turned out to be unavailable, or has timed out.
+   * Returns a future that completes when the scan can start: each filter has been published, has
+   * turned out to be unavailable, or has timed out. The future never fails.
    */
   public CompletableFuture<Void> ready() {
     return ready;

@@ -83,8 +83,8 @@ public final class RuntimeSplitFilter {
   }
 
   /**
-   * Returns a future that completes, never exceptionally, when the scan can start: each filter has
-   * been published, has turned out to be unavailable, or has timed out.
+   * Returns a future that completes when the scan can start: each filter has been published, has
+   * turned out to be unavailable, or has timed out. The future never fails.
    */
   public CompletableFuture<Void> ready() {
     return ready;

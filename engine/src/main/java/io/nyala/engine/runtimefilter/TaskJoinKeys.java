@@ -28,7 +28,8 @@ record TaskJoinKeys(boolean valuesAreKeys, long min, long max, long @Nullable []
   /**
    * Returns the keys in the first {@code rows} rows of a column.
    *
-   * @param limit if there are more distinct values than this, the result contains only their range
+   * @param limit if there are more distinct values than this, the result contains only the smallest
+   *     and the largest value
    */
   static TaskJoinKeys of(
       ColumnStore column, PhysicalKind kind, int rows, int limit, CancellationToken cancellation) {

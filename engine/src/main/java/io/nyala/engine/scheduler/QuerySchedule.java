@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The schedule of a query: the executor of each task.
+ * Assigns each task of a query to the executor that runs it.
  *
  * @param tasks all tasks, producers before consumers
  * @param resultLocations locations of the root fragment's tasks, which produce the result
@@ -63,8 +63,8 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     private static final int MAX_TASKS_TO_STEAL_FROM = 8;
 
     /**
-     * Other tasks may steal splits from a task only if its splits, not counting the first one, have
-     * at least this many bytes. With less data, the task would finish before another task could
+     * Other tasks may steal splits from a task only if the task has at least this many bytes to
+     * read after its first split. With less data, the task would finish before another task could
      * request a split.
      */
     private static final long MIN_STEALABLE_BYTES = 1 << 20;
@@ -131,8 +131,9 @@ public record QuerySchedule(List<ScheduledTask> tasks, List<ExchangeLocation> re
     }
 
     /**
-     * Records that one fragment reads the output of another fragment. Throws if the plan is
-     * invalid. For example, only an output of kind SHARED may be read by more than one fragment.
+     * Records that one fragment reads the output of another fragment. Throws an exception if the
+     * plan is invalid, for example if several fragments read an output whose routing kind is not
+     * SHARED.
      */
     private void registerConsumer(
         int producerFragment, int consumer, Map<Integer, Integer> consumers) {

@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
  * Assigns splits to executors.
  *
  * <ul>
- *   <li>It prefers executors on a host that stores the split's block, then executors on the same
- *       rack, then any other. It skips executors whose load is far above the average.
+ *   <li>The assigner prefers executors on a host that stores the split's HDFS block, then executors
+ *       on the same rack, then any other executor. It skips executors whose load is far above the
+ *       average.
  *   <li>Among equally near executors, the same split goes to the same executor in every query, as
  *       far as the load allows. Later queries can therefore read the split from that executor's
  *       file cache. The choice uses rendezvous hashing (Thaler, Ravishankar, "Using Name-Based
@@ -47,7 +48,10 @@ public final class SplitAssigner {
     this.executors = List.copyOf(executors);
   }
 
-  /** Returns the splits of each executor, in the order of the executors. */
+  /**
+   * Assigns the splits of one scan, and returns the splits of each executor in the order of the
+   * executors.
+   */
   public List<List<AssignedSplit>> assign(List<Split> splits) {
     List<List<AssignedSplit>> assigned = new ArrayList<>();
     executors.forEach(executor -> assigned.add(new ArrayList<>()));
@@ -172,8 +176,8 @@ public final class SplitAssigner {
     }
 
     /**
-     * Assigns an item to one of the candidates. The candidates are executors. Those whose load
-     * would stay within {@link #fairShareBytes} (about the average load) are preferred, and
+     * Assigns an item (a split or a bucket) to one of the candidate executors. Candidates whose
+     * load would stay within {@link #fairShareBytes} (about the average load) are preferred, and
      * rendezvous hashing picks one of them. If no candidate would stay within that load, the least
      * loaded candidate is chosen.
      *

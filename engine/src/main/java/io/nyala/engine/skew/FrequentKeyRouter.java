@@ -44,8 +44,9 @@ public final class FrequentKeyRouter {
   private static final int VOTE_SLOT_COUNT = 256;
 
   /**
-   * A key is frequent if its share of the sampled rows exceeds both this fraction and {@code 0.5 /
-   * consumerCount}, which is half of one consumer's even share.
+   * A key is frequent if its share of the sampled rows exceeds two limits. One limit is this
+   * fraction. The other is {@code 0.5 / consumerCount}, which is half of the share that a consumer
+   * gets if the rows are distributed evenly.
    */
   private static final double MIN_FREQUENT_SHARE = 1.0 / 32;
 
@@ -76,9 +77,9 @@ public final class FrequentKeyRouter {
   }
 
   /**
-   * Records that a key was frequent in a sample, and requests that it be spread. A refused request
-   * is repeated with exponential backoff: when the key is found frequent for the second, fourth,
-   * eighth time, and so on.
+   * Records that a key was frequent in a sample, and requests that the key's probe rows be spread
+   * over several consumers. A refused request is repeated with exponential backoff: when the key is
+   * found frequent for the second, fourth, eighth time, and so on.
    */
   private void recordFrequentKey(long hash) {
     synchronized (this) {
@@ -126,8 +127,7 @@ public final class FrequentKeyRouter {
       sample(rowHashes, count);
       int[] consumerByRow = PartitionedPositions.partitionNumbers(rowHashes, count, consumerCount);
       int next =
-          rotationOffset++; // The rows of a spread key go to the next of its consumers with each
-      // batch.
+          rotationOffset++; // Each batch sends the rows of a spread key to the key's next consumer.
       for (SpreadKey key : spreadKeys) {
         int task = key.consumers().get(Math.floorMod(next++, key.consumers().size()));
         long hash = key.hash();

@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A producer is a task that sends probe rows to the join. When a producer finds a frequent key,
  * it notifies all executors. The key's <em>owner</em> is the join task to which hash partitioning
  * assigns the key. The owner copies the key's build rows to the other tasks. The owner then answers
- * the producer with the list of tasks that have these rows. From then on the probe rows go to these
- * tasks in turn. If there are too many build rows to copy, or if no other task accepts them, the
- * key's probe rows continue to go to the owner.
+ * the producer with the list of tasks that have these rows. From then on the key's probe rows go to
+ * these tasks round-robin. If there are too many build rows to copy, or if no other task accepts
+ * them, the key's probe rows continue to go to the owner.
  *
- * <p>One thread registers the joins while the tasks are planned. Thread-safe afterwards.
+ * <p>While the tasks are planned, only one thread may use this object, to register the joins. After
+ * planning, the class is thread-safe.
  */
 public final class JoinSkewHandler {
   private record JoinId(int fragment, int joinNodeId) {}
@@ -59,7 +60,7 @@ public final class JoinSkewHandler {
       new ConcurrentHashMap<>();
 
   /**
-   * Creates the skew handling of one query on this executor.
+   * Creates the skew handler of one query on this executor.
    *
    * @param tasks the query's tasks on this executor
    * @param broadcastFragments ids of the fragments that send all their rows to each task of the

@@ -5,9 +5,9 @@ package io.nyala.engine.skew;
  * the hashes of keys, and looks at one row in {@value #SAMPLE_STRIDE}.
  *
  * <p>It tracks a few candidate keys with the Space-Saving algorithm (Metwally, Agrawal and El
- * Abbadi, 2005): an unknown key replaces the candidate with the lowest count and inherits that
- * count. The estimate leaves the inherited part out, so evenly distributed keys give an estimate
- * near 0. Not thread-safe.
+ * Abbadi, 2005): a key that is not yet a candidate replaces the candidate with the lowest count and
+ * inherits that count. The estimate does not include the inherited count, so evenly distributed
+ * keys give an estimate near 0. Not thread-safe.
  */
 public final class KeyFrequencySampler {
   /**

@@ -9,9 +9,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects rows before they are written to {@link PartitionFiles}, so that each file is written in
- * batches of many rows instead of a few rows at a time. The caller accounts for the memory. Not
- * thread-safe.
+ * Collects rows before they are spilled to {@link PartitionFiles} (one spill file per hash
+ * partition), so that each file is written in batches of many rows instead of a few rows at a time.
+ * The caller accounts for the memory. Not thread-safe.
  */
 public final class PartitionBuffer {
   /** Largest value of {@link #flushThresholdBytes}. */
@@ -81,8 +81,8 @@ public final class PartitionBuffer {
   }
 
   /**
-   * Writes the rows to files. The caller then calls {@link #clear}. Blocks, so call it only on a
-   * spill thread (see {@link SpillArea#submit}).
+   * Writes the rows to files. The caller then calls {@link #clear}. This method blocks, so call it
+   * only on a spill thread (see {@link SpillArea#submit}).
    *
    * @param rowFlag given the index of a row in this buffer, returns a boolean to store with the
    *     row, such as whether a join's build row has matched. The booleans are written as an

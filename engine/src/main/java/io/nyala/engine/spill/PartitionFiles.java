@@ -64,8 +64,8 @@ public final class PartitionFiles implements AutoCloseable {
   }
 
   /**
-   * Writes rows of a store, grouped by partition. Blocks, so call it only on a spill thread (see
-   * {@link SpillArea#submit}).
+   * Writes rows of a store, each row to the file of its partition. This method blocks, so call it
+   * only on a spill thread (see {@link SpillArea#submit}).
    *
    * @param from index of the first row to write
    * @param partitions the partition numbers of the {@code count} rows starting at {@code from};

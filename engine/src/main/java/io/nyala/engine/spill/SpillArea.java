@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The spill files of one query in this process. Closing the area deletes them. Thread-safe. */
+/**
+ * The spill files of one query in this process. Closing the area deletes these files. Thread-safe.
+ */
 public final class SpillArea implements AutoCloseable {
   private final SpillSpace space;
   private final byte[] encryptionKey;

@@ -46,7 +46,7 @@ public record SpillConfig(List<Path> directories, long quotaBytes, int threads) 
   }
 
   /**
-   * Reads the spill settings.
+   * Reads the spill settings from the site configuration.
    *
    * @param workDirectory work directory of the process, which contains the default spill directory
    */

@@ -85,7 +85,7 @@ public final class SpillFile implements AutoCloseable {
   }
 
   /**
-   * Appends all batches. The future completes when they are written, or fails with a
+   * Appends all batches. The future completes when the batches have been written, or fails with a
    * NyalaException. Only one write at a time is allowed.
    */
   public CompletableFuture<Void> write(Iterator<VectorBatch> batches) {
@@ -122,8 +122,7 @@ public final class SpillFile implements AutoCloseable {
         space.reserve(4L + ciphertext.length);
         long at = length;
         // Update the length before the write, so that close() releases the reserved space even if
-        // the write
-        // fails.
+        // the write fails.
         length += block.remaining();
         while (block.hasRemaining()) {
           at += target.write(block, at);
@@ -189,7 +188,10 @@ public final class SpillFile implements AutoCloseable {
     }
   }
 
-  /** Returns a reader that starts with the first batch. Call it after the last write has ended. */
+  /**
+   * Returns a reader that starts with the first batch. Call this method after the last write has
+   * ended.
+   */
   public SpillReader reader() {
     return new SpillReader(this);
   }

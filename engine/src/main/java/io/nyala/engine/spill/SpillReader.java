@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of a {@link SpillFile} one after the other, and reads one batch ahead. Never
- * blocks. Not thread-safe. Use it in this way: {@code while (!isFinished()) { batch = poll(); if
- * (batch == null) wait for whenReadable(); }}
+ * Reads the batches of a {@link SpillFile} one after the other, and reads one batch ahead. Its
+ * methods never block. Not thread-safe. Typical use: {@code while (!isFinished()) { batch = poll();
+ * if (batch == null) wait for whenReadable(); }}
  */
 public final class SpillReader {
   private final SpillFile file;
@@ -64,7 +64,9 @@ public final class SpillReader {
     }
   }
 
-  /** Returns a future that completes, never exceptionally, when {@link #poll} can make progress. */
+  /**
+   * Returns a future that completes when {@link #poll} can make progress. The future never fails.
+   */
   public CompletableFuture<Void> whenReadable() {
     return readable;
   }

@@ -81,7 +81,10 @@ public final class SpillSpace implements AutoCloseable {
     }
   }
 
-  /** Creates the spill area of one query, with its own encryption key. */
+  /**
+   * Creates the spill area (the set of spill files) of one query. Each area has its own encryption
+   * key.
+   */
   public SpillArea createArea() {
     byte[] key = new byte[32];
     randomness.nextBytes(key);

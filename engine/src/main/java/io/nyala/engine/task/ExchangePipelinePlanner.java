@@ -28,13 +28,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the exchanges of a task: with other tasks, and between the task's own pipelines. A pipeline
- * is a chain of operators, and a driver is one of its parallel instances.
+ * Plans the exchanges that move rows between a task and other tasks, and between the task's own
+ * pipelines. A pipeline is a chain of operators, and a driver is one of its parallel instances.
  */
 final class ExchangePipelinePlanner {
   /**
-   * A driver holds rows back in order to combine small batches into larger ones. The held rows may
-   * take at most the size of the exchange buffer divided by this number.
+   * Limits the rows that a driver buffers in order to combine small batches into larger ones. The
+   * limit is the size of the exchange buffer divided by this number.
    */
   private static final int COALESCING_BUFFER_DIVISOR = 8;
 

@@ -343,8 +343,8 @@ final class FragmentPlanner {
   }
 
   /**
-   * Plans a table write with one writer per task. A single writer keeps the number of files small.
-   * It also prevents two threads from writing the same bucket of a bucketed table.
+   * Plans a table write with one writer per task. A single writer keeps the number of files small,
+   * and also prevents two threads from writing the same bucket of a bucketed table.
    */
   private PipelineBuilder planWrite(TableWrite write) {
     scope.services().authorization().checkAuthorized(write.writeSpec(), scope.constants());

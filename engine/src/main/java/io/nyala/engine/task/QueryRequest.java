@@ -21,7 +21,8 @@ import java.util.List;
  * @param batchRows rows per batch; 0 for the value configured on the executor
  * @param compiledExpressions whether the executor may compile expressions; if false, it interprets
  *     all expressions
- * @param forcedSpill whether operators spill early and often, for tests
+ * @param forcedSpill whether operators spill early and often, regardless of the memory limits; used
+ *     by tests
  * @param otherExecutors the other executors that run tasks of this query
  * @param broadcastFragments ids of the fragments that send all their rows to each task of the
  *     consuming fragment. The list includes fragments that run only on other executors.

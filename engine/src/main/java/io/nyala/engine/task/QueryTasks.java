@@ -77,7 +77,8 @@ final class QueryTasks {
 
   /**
    * Creates the tasks. Call this constructor through {@code queryCost.meter().call(...)}, because
-   * the tasks take their cost meter from the calling thread.
+   * the tasks take their cost meter, which records the query's resource usage, from the calling
+   * thread.
    */
   QueryTasks(
       QueryRequest request,
@@ -346,9 +347,9 @@ final class QueryTasks {
   }
 
   /**
-   * Records that the coordinator has stopped asking for the status. Status messages normally carry
-   * the query's resource cost, so the cost that is still unreported goes into the executor's
-   * periodic cost report instead.
+   * Records that the coordinator has stopped asking for the status. The query's resource cost is
+   * normally reported in status messages. No more status messages will be sent, so the cost that is
+   * still unreported goes into the executor's periodic cost report.
    */
   void markOrphaned() {
     queryCost.close();

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
  * response contains the whole result.
  *
  * @param status status of the tasks
- * @param pages the first pages (serialized batches of rows) of the result; they cannot be fetched
- *     from the executor again
+ * @param pages the first pages (serialized batches of rows) of the result; these pages cannot be
+ *     fetched from the executor again
  * @param released whether the executor has already freed all resources of the query, because this
  *     response contains the whole result
  */

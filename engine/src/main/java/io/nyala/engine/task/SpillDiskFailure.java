@@ -26,7 +26,7 @@ public final class SpillDiskFailure {
         : error;
   }
 
-  /** Returns whether an error says that this task could not write to its spill disk. */
+  /** Returns whether the error reports that the given task could not write to its spill disk. */
   public static boolean happenedIn(NyalaException error, TaskSpec task) {
     return isSpillError(error) && String.valueOf(error.getMessage()).endsWith(taskLabel(task));
   }

@@ -75,8 +75,9 @@ public final class Task {
    * @param filters runtime filters of all the query's tasks on this executor
    * @param skewHandler handles skewed join keys for all the query's tasks on this executor
    * @param memory the task's memory pool; the caller closes it when the query is released
-   * @throws NyalaException INVALID_DECISION if a scan has no valid authorization decision;
-   *     NOT_SUPPORTED if the plan calls a function that the engine does not implement
+   * @throws NyalaException INVALID_DECISION if a scan has no valid access decision (the
+   *     coordinator's signed authorization); NOT_SUPPORTED if the plan calls a function that the
+   *     engine does not implement
    */
   public Task(
       TaskSpec spec,
@@ -272,7 +273,10 @@ public final class Task {
     return state.get();
   }
 
-  /** Returns a future that completes, never exceptionally, when no driver runs any more. */
+  /**
+   * Returns a future that completes when all drivers of the task have ended. The future never
+   * fails.
+   */
   public CompletableFuture<Void> ended() {
     return ended;
   }
@@ -282,8 +286,8 @@ public final class Task {
   }
 
   /**
-   * Returns the split queue of a scan, so that other executors can take over splits from it. Empty
-   * if the task does not contain the scan.
+   * Returns the split queue of a scan, so that other executors can take over splits from the queue.
+   * Empty if the task does not contain the scan.
    */
   Optional<SplitQueue> splits(int scanNodeId) {
     return scope.findSplitQueue(scanNodeId);

@@ -68,8 +68,9 @@ public final class TaskProtocol {
   public static final String ANNOUNCE = "executor.announce";
 
   /**
-   * Collects the resource costs that no query's status message has carried, such as the cost of
-   * garbage collection. The request is empty; the answer is a {@code CostReport}.
+   * Collects the executor's resource costs that have not been reported in the status of any query,
+   * such as the cost of garbage collection. The request is empty; the answer is a {@code
+   * CostReport}.
    */
   public static final String TAKE_COSTS = "executor.costs";
 
@@ -102,8 +103,8 @@ public final class TaskProtocol {
    * </ul>
    *
    * <p>The answer contains {@link FetchedPages}, and a flag that tells whether the pages were ready
-   * when the request arrived. If they were, the duration of the call includes no waiting, so the
-   * caller can use that duration to measure the network speed.
+   * when the request arrived. If the pages were ready, the duration of the call includes no
+   * waiting, so the caller can use that duration to measure the network speed.
    */
   public static final String FETCH = "exchange.fetch";
 
@@ -120,9 +121,9 @@ public final class TaskProtocol {
   public static final String SEND_JOIN_KEYS = "join.keys";
 
   /**
-   * Handles data skew in a join. The request either asks an executor to copy the build rows of a
-   * very frequent join key to the other executors, or carries such a copy. The answer lists the
-   * tasks that have the rows.
+   * Replicates build rows in order to handle data skew in a join. The request either asks an
+   * executor to copy the build rows of a very frequent join key to the other executors, or carries
+   * such a copy. The answer lists the tasks that have the rows.
    */
   public static final String REPLICATE_SKEWED_KEY = "join.spread";
 
@@ -136,8 +137,8 @@ public final class TaskProtocol {
 
   /**
    * Returns a text with the versions of all formats that coordinators and executors exchange. Two
-   * processes work together only if this text is the same for both. The version of the plan format
-   * also covers the messages of this class.
+   * processes work together only if this text is the same for both. The messages of this protocol
+   * have no version of their own; they count as part of the plan format.
    */
   public static String formats(int rpcVersion) {
     return "RPC " + rpcVersion + ", plan " + PlanCodec.VERSION + ", page " + PageCodec.VERSION;
@@ -148,8 +149,8 @@ public final class TaskProtocol {
   }
 
   /**
-   * Creates a message that begins with the query id and the attempt number. The caller adds the
-   * rest.
+   * Creates a message that begins with the query id and the attempt number. The caller appends the
+   * rest of the message.
    */
   public static WireWriter newQueryMessage(String queryId, int attempt) {
     WireWriter out = new WireWriter();

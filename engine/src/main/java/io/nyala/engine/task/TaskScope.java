@@ -144,7 +144,7 @@ final class TaskScope {
     return splitQueuesByScanId.values().stream().mapToInt(SplitQueue::splitCount).sum();
   }
 
-  /** Registers a resource that is closed when the task ends, whether it succeeds or not. */
+  /** Registers a resource that is closed when the task ends, whether the task succeeds or fails. */
   void closeAtEnd(AutoCloseable resource) {
     resourcesToClose.add(resource);
   }

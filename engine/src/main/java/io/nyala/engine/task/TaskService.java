@@ -214,8 +214,9 @@ public final class TaskService implements RpcHandler, AutoCloseable {
   }
 
   /**
-   * Logs the start of a query. Queries that finish within the RUN call are not logged here, because
-   * they are frequent and the coordinator already logs them.
+   * Logs the start of a query. A query that finishes within the RUN call, which creates and starts
+   * it, is not logged here, because such queries are frequent and the coordinator already logs
+   * them.
    */
   private static void logQueryStart(QueryTasks query) {
     LOG.info("Query {} has {} tasks on this executor", query.attemptId(), query.taskCount());
@@ -449,7 +450,9 @@ public final class TaskService implements RpcHandler, AutoCloseable {
     return queriesInCreation.get() + queries.size();
   }
 
-  /** Refuses further queries. The queries that have been created run to their end. */
+  /**
+   * Makes the service refuse new queries. Queries that have already been created run to completion.
+   */
   public void refuseNewQueries() {
     isDraining = true;
   }

@@ -1,6 +1,9 @@
 package io.nyala.engine.task;
 
-/** The state of a task. The ordinal is sent over the network, so the order must not change. */
+/**
+ * The state of a task. Task profiles send the name of the constant over the network, so the names
+ * must not change.
+ */
 public enum TaskState {
   /** The task's operators and buffers have been created, but the task has not been started. */
   CREATED(false),

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A server that has published one of its ports in ZooKeeper. The server's ZooKeeper node has
- * HiveServer2's format: {@code name=value} pairs with the names of Hive's settings, separated by
- * semicolons. Immutable.
+ * A SQL server that has published the address of one of its client ports in ZooKeeper. The server's
+ * ZooKeeper node has HiveServer2's format: {@code name=value} pairs with the names of Hive's
+ * settings, separated by semicolons. Immutable.
  */
 public final class DiscoveredServer {
   private static final String HIVE_SETTING_PREFIX = "hive.server2.";
@@ -20,9 +20,9 @@ public final class DiscoveredServer {
   private final ServerAddress address;
 
   /**
-   * Parses the content of a node.
+   * Parses the content of a ZooKeeper node.
    *
-   * @throws SQLException if the node describes no server
+   * @throws SQLException if the content is not the description of a server
    */
   public DiscoveredServer(String content) throws SQLException {
     for (String pair : content.split(";", -1)) {
@@ -43,7 +43,8 @@ public final class DiscoveredServer {
    * from the first ZooKeeper server that answers. Nodes that describe no server are skipped.
    *
    * @param timeoutMillis how long to wait for each ZooKeeper server; 0 waits forever
-   * @throws SQLException with SQLSTATE 08001 if no ZooKeeper server answers or the list is empty
+   * @throws SQLException with SQLSTATE 08001 if no ZooKeeper server answers or no SQL server is
+   *     published
    */
   public static List<DiscoveredServer> readAll(
       List<ServerAddress> quorum, String namespace, int timeoutMillis) throws SQLException {
@@ -78,7 +79,7 @@ public final class DiscoveredServer {
           "No coordinator is published below "
               + path
               + " in ZooKeeper. Check that a coordinator runs, and that the property"
-              + " zooKeeperNamespace equals its nyala.thrift.zookeeper.namespace",
+              + " zooKeeperNamespace equals the coordinator's nyala.thrift.zookeeper.namespace",
           "08001");
     }
     return servers;

@@ -15,9 +15,10 @@ import java.util.List;
  * Reads the children of one node from one ZooKeeper server, in a short anonymous session.
  *
  * <p>ZooKeeper's own client would add 1.6 MB of jars and two threads to the driver, and would log
- * in with the application's JAAS configuration. The four requests that discovery needs are
- * therefore encoded here. Their fields follow {@code zookeeper.jute} in ZooKeeper's source: numbers
- * are big-endian, and each message, string and byte array starts with its length.
+ * in with the application's JAAS configuration. The driver needs only four requests to discover
+ * servers, so this class encodes them itself. Their fields follow {@code zookeeper.jute} in
+ * ZooKeeper's source: numbers are big-endian, and each message, string and byte array starts with
+ * its length.
  */
 final class ZooKeeperReader {
   // Request types and error codes, from ZooDefs.OpCode and KeeperException.Code.
@@ -99,19 +100,22 @@ final class ZooKeeperReader {
     return contents;
   }
 
-  /** Returns the body of the reply; null if the node does not exist. */
+  /**
+   * Sends a request of the given type for a node, and returns the body of the reply; null if the
+   * node does not exist.
+   */
   private ByteBuffer read(int type, String path) throws IOException {
     byte[] pathBytes = path.getBytes(UTF_8);
     send(
         newRequest(type, Integer.BYTES + pathBytes.length + 1)
             .putInt(pathBytes.length)
             .put(pathBytes)
-            .put((byte) 0)); // no watch
+            .put((byte) 0)); // set no watch on the node
     ByteBuffer reply = receive();
     if (reply.getInt() != requestNumber) {
       throw new IOException(NOT_ZOOKEEPER_MESSAGE);
     }
-    reply.getLong(); // last transaction
+    reply.getLong(); // skip the id of the last transaction
     int error = reply.getInt();
     if (error == NO_AUTH || error == SASL_REQUIRED) {
       throw new IOException(
@@ -144,8 +148,8 @@ final class ZooKeeperReader {
     byte[] header = in.readNBytes(Integer.BYTES);
     if (header.length < Integer.BYTES) {
       throw new IOException(
-          "the server closed the connection. Check that it is a ZooKeeper server that has a quorum"
-              + " and accepts clients without TLS and without a login");
+          "the server closed the connection. Check that the server is a ZooKeeper server with a"
+              + " quorum, and that it accepts clients without TLS and without a login");
     }
     int length = ByteBuffer.wrap(header).getInt();
     if (length < 0 || length > MAX_REPLY_BYTES) {

@@ -12,7 +12,7 @@ import org.apache.thrift.transport.TTransportException;
  * Buffers both directions of a connection, so that reading single values is cheap and several calls
  * can be sent together. Thrift is not given direct access to the read buffer. With such access,
  * Thrift would return binary values that point into the buffer, and the next read would overwrite
- * those values. Used by one thread at a time.
+ * those values. Not thread-safe.
  */
 @SuppressWarnings("StatementSwitchToExpressionSwitch") // the driver supports Java 11
 final class BufferedTransport extends TTransport {

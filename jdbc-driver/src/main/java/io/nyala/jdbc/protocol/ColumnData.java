@@ -8,8 +8,9 @@ import java.time.LocalTime;
 import java.util.Arrays;
 
 /**
- * The values of one column of a fetched page, in a primitive array where possible. {@link #text}
- * formats a value as the server would. Conversions to other Java types are left to the result set.
+ * Holds the values of one column for the rows of one fetch, in a primitive array where possible.
+ * {@link #text} formats a value as the server would. Conversions to other Java types are left to
+ * the result set.
  */
 public abstract class ColumnData {
   private final byte[] nullBitmap;
@@ -117,8 +118,8 @@ public abstract class ColumnData {
     }
 
     /**
-     * Returns the value as a number if it has up to 18 digits and no exponent, as most decimals do.
-     * Returns null otherwise.
+     * Returns the value as a number if it has at most 18 digits and no exponent, which is true of
+     * most decimals. Returns null otherwise.
      */
     public final BigDecimal parseDecimalUpTo18Digits(int row) {
       int position = startOffset(row);

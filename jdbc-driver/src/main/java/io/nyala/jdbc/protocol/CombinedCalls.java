@@ -25,9 +25,9 @@ import org.apache.thrift.protocol.TProtocol;
  *
  * <p>The operation handle is not known when the calls are sent, so the calls after execute contain
  * an all-zero handle. Nyala's server interprets the all-zero handle as the most recent operation on
- * this connection. If the statement is not far enough along to answer such a call, the server
- * returns an error for the call instead of waiting. The server executes the close call only if the
- * earlier answers contained the whole result.
+ * this connection. If the server cannot answer such a call yet, because the statement is still in
+ * progress, it returns an error for the call instead of waiting. The server executes the close call
+ * only if the earlier answers contained the whole result.
  *
  * <p>Each of the five calls is sent through its own Thrift client object, because a client accepts
  * only the answer to its most recent call.

@@ -19,13 +19,14 @@ public interface ConnectionOptions {
 
   /**
    * Returns the options for each server that the connection may use, in the order of preference. If
-   * the URL lists ZooKeeper servers, the list is read from ZooKeeper. The list is not empty.
+   * the URL lists ZooKeeper servers, the SQL servers are looked up in ZooKeeper. The returned list
+   * is never empty.
    */
   List<ConnectionOptions> servers() throws SQLException;
 
   /**
-   * Returns whether the driver asks for a session that can continue on another coordinator if its
-   * own coordinator fails.
+   * Returns whether the driver asks for a session that can continue on another coordinator if the
+   * session's current coordinator fails.
    */
   boolean asksForFailover();
 
@@ -36,14 +37,14 @@ public interface ConnectionOptions {
   int failoverTimeoutMillis() throws SQLException;
 
   /**
-   * Returns how long a server may take to answer a liveness probe, in milliseconds; 0 sends no
-   * probes.
+   * Returns how long a server may take to answer a liveness probe, in milliseconds; 0 means that
+   * the driver sends no probes.
    */
   int livenessTimeoutMillis() throws SQLException;
 
   String database();
 
-  /** Returns the URL without properties, for messages. */
+  /** Returns the URL without its properties, for use in messages. */
   String displayUrl();
 
   /**

@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The background threads that connections with failover share. They are daemons, start on demand
- * and end when they are idle, so that an application can exit or unload the driver.
+ * The background threads that are shared by all connections that use failover. These daemon threads
+ * start on demand and end when they are idle, so that an application can exit or unload the driver.
  */
 final class DriverThreads {
   private static final long IDLE_SECONDS = 10;

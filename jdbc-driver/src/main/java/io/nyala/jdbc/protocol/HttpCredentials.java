@@ -111,11 +111,11 @@ final class HttpCredentials {
   /**
    * Creates a Kerberos token that does not request mutual authentication.
    *
-   * <p>The server's HTTP port refuses tokens that request mutual authentication if that port has
-   * the same principal as the binary (Thrift over TCP) port. That is the normal setup, with a
-   * principal such as nyala/host. The refusal prevents a replay attack: logins at the binary port
-   * use tokens that request mutual authentication, and an attacker could otherwise intercept such a
-   * token and reuse it over HTTP.
+   * <p>Normally the server's HTTP port and its binary (Thrift over TCP) port have the same
+   * principal, such as nyala/host. In that case the HTTP port refuses tokens that request mutual
+   * authentication. The refusal prevents a replay attack: logins at the binary port use tokens that
+   * request mutual authentication, and an attacker could otherwise intercept such a token and reuse
+   * it over HTTP.
    */
   private static byte[] createKerberosToken(String serverPrincipal) throws GSSException {
     GSSManager manager = GSSManager.getInstance();

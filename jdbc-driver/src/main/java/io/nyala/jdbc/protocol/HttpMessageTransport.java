@@ -29,7 +29,7 @@ import org.apache.thrift.transport.TTransportException;
 /**
  * Sends each Thrift message as an HTTP POST. After a login with credentials, the server returns a
  * cookie. Later requests send the cookie instead of the credentials, until the server rejects the
- * cookie. Used by one thread at a time, except for {@link #abort}.
+ * cookie. Not thread-safe, except for {@link #abort}.
  */
 @SuppressWarnings("PatternMatchingInstanceof") // the driver supports Java 11
 final class HttpMessageTransport extends TEndpointTransport implements MessageTransport {
@@ -41,7 +41,10 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
   /** A load balancer answers with these HTTP statuses if the server behind it has failed. */
   private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(502, 503, 504);
 
-  /** Thrown if the server refuses a request that every other coordinator would refuse too. */
+  /**
+   * Thrown if the server refuses a request for a reason that applies to every coordinator, so that
+   * a failover would not help.
+   */
   private static class RefusedException extends TTransportException {
     private static final long serialVersionUID = 1L;
 
@@ -76,9 +79,9 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
   private final Map<String, String> cookies = new ConcurrentHashMap<>();
 
   /**
-   * Whether requests run on a background thread while the caller waits for that thread. This lets
-   * the {@link LivenessWatch} end the caller's wait when it finds the server unresponsive. A caller
-   * that read the response itself could not be freed, because HttpURLConnection cannot be
+   * Whether requests run on a background thread while the caller waits for that thread. The {@link
+   * LivenessWatch} can then end the caller's wait if the server stops responding. If the caller
+   * read the response itself, its wait could not be ended, because HttpURLConnection cannot be
    * interrupted while it reads a body.
    */
   private final boolean sendsInBackground;
@@ -225,9 +228,8 @@ final class HttpMessageTransport extends TEndpointTransport implements MessageTr
     try {
       newConnection.connect();
     } catch (SocketTimeoutException e) {
-      // Wrap the connect timeout, so that it is not mistaken for the socketTimeout, which limits
-      // the wait
-      // for a reply.
+      // Wrap the exception, so that this connect timeout is not mistaken for an expired
+      // socketTimeout, which limits the wait for a reply.
       throw new IOException(e.getMessage(), e);
     }
     try (OutputStream out = newConnection.getOutputStream()) {

@@ -54,7 +54,7 @@ public enum JdbcType {
     return typeName;
   }
 
-  /** Returns a constant of {@link Types}. */
+  /** Returns the JDBC type code, which is a constant of {@link Types}. */
   public int sqlType() {
     return sqlType;
   }

@@ -10,13 +10,13 @@ import java.net.URI;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Aborts a call if the server's process is paused or its host is gone. A call to a healthy server
- * has no time limit.
+ * Aborts a call if the server's process is paused or its host is gone. The watch puts no time limit
+ * on a call to a healthy server.
  *
  * <p>While a call waits, the watch probes the server: it opens a second TCP connection, closes the
  * sending side, and waits until the server closes the other side. The operating system accepts
- * connections for a paused process, but only a running process closes them. A probe needs no login,
- * so it also works while the KDC is down. Thread-safe.
+ * connections for a paused process, but only a running process closes these connections. A probe
+ * needs no login, so it also works while the KDC is down. Thread-safe.
  */
 final class LivenessWatch {
   /** How long a call waits before the first probe, and between probes. */

@@ -30,7 +30,7 @@ final class RowsClient extends TServiceClient {
    *
    * @param position the latest token from the server, which records how many rows of this result
    *     the driver has received; null if the server has sent no token. If the call is repeated with
-   *     the same position, any coordinator returns the same rows again.
+   *     the same token, any coordinator returns the same rows again.
    */
   RowsReply fetch(TFetchResultsReq request, String position) throws TException {
     if (position == null) {

@@ -11,11 +11,11 @@ import org.apache.hive.service.rpc.thrift.TStatusCode;
 final class ServerErrors {
   /**
    * The SQLSTATE with which a coordinator says that the call had no effect, and that the client
-   * should send it to another coordinator.
+   * should send the call to another coordinator.
    */
   private static final String TRY_OTHER_COORDINATOR = "08S02";
 
-  /** The server does not know the session or the operation. */
+  /** Thrown if the server does not know the handle of the session or of the operation. */
   private static final class UnknownHandleException extends SQLException {
     private static final long serialVersionUID = 1L;
 

@@ -9,8 +9,9 @@ import org.apache.thrift.protocol.TBinaryProtocol;
 import org.apache.thrift.protocol.TMessage;
 
 /**
- * One authenticated connection to one server, with its Thrift clients. A session uses a new link
- * after each failover. Used by one thread at a time, except for {@link #abort}.
+ * One authenticated connection to one server, with its Thrift clients. Such a connection is called
+ * a link. A session uses a new link after each failover. Not thread-safe, except for {@link
+ * #abort}.
  */
 final class ServerLink {
   /** The options of the connection, with the address of this link's server. */
@@ -62,7 +63,10 @@ final class ServerLink {
     }
   }
 
-  /** Returns why a call on this link failed, as part of a message. */
+  /**
+   * Returns a text for an error message that names the server and says why a call on this link
+   * failed.
+   */
   String describeFailure(Exception failure) {
     return server.address()
         + ": "
@@ -75,9 +79,9 @@ final class ServerLink {
 
   /**
    * Sends each call with the Thrift sequence number 0, which the server reads as "not numbered".
-   * The server treats a numbered call as a repeat if it has seen that number before. Thrift's own
-   * numbers restart with each connection, so after a reconnect the server could mistake a new call
-   * for a repeat.
+   * The server treats a numbered call as a repeat if it has seen that number before. The sequence
+   * numbers that Thrift generates start again with each connection, so after a reconnect the server
+   * could mistake a new call for a repeat.
    */
   private static final class UnnumberedProtocol extends TBinaryProtocol {
     private final Queue<Integer> unansweredNumbers = new ArrayDeque<>();

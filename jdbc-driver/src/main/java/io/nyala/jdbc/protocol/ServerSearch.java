@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Searches for a server that accepts a call, at login or during a failover. Each round tries every
- * server once. The pause between rounds grows, and no round begins after the deadline. Used by one
- * thread.
+ * server once. The pause between rounds grows, and no round begins after the deadline. Not
+ * thread-safe.
  */
 final class ServerSearch {
   private static final long FIRST_PAUSE_MILLIS = 50;
@@ -30,7 +30,10 @@ final class ServerSearch {
   /** The latest failure of each server, by its address. */
   private final Map<String, String> failures = new LinkedHashMap<>();
 
-  /** The addresses of servers that refused the login or the session. They are not asked again. */
+  /**
+   * The addresses of servers that refused the login or the session. The search does not try these
+   * servers again.
+   */
   private final Set<String> excludedAddresses = new HashSet<>();
 
   private List<ConnectionOptions> servers;
@@ -43,7 +46,7 @@ final class ServerSearch {
    * @param knownServers the servers of the first round. If the JDBC URL uses ZooKeeper discovery,
    *     each later round reloads the list from ZooKeeper. If reloading fails, the previous list is
    *     kept
-   * @param limitMillis no new round begins after this time
+   * @param limitMillis the duration of the search; no new round begins after this many milliseconds
    */
   ServerSearch(ConnectionOptions options, List<ConnectionOptions> knownServers, long limitMillis) {
     this.options = options;
@@ -152,7 +155,8 @@ final class ServerSearch {
   }
 
   /**
-   * Waits before the next round. Returns false if the time is over or the thread is interrupted.
+   * Waits before the next round. Returns false if the pause would end after the deadline, or if the
+   * thread is interrupted.
    */
   private boolean pauseBeforeNextRound() {
     // The random part keeps the clients of a failed coordinator from arriving all at once.
@@ -175,7 +179,7 @@ final class ServerSearch {
     return lastError;
   }
 
-  /** Returns the latest failure of each server, for a message. */
+  /** Describes the latest failure of each server, for use in an error message. */
   String describeFailures() {
     return String.join("; ", failures.values());
   }

@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
 
 /**
  * A session with the server. This interface hides the Thrift classes from the rest of the driver.
- * Several threads may share a session. Their calls are sent one after the other. No call waits for
- * a query to end: callers poll {@link #status}.
+ * Several threads may share a session. The calls of these threads are sent one after the other. No
+ * call waits for a query to end: callers poll {@link #status}.
  */
 public interface ServerSession extends AutoCloseable {
   /** Identifies an operation, which is a statement or a metadata call that the server runs. */
@@ -83,7 +83,7 @@ public interface ServerSession extends AutoCloseable {
   /**
    * Starts a statement. The statement may still be running when this method returns.
    *
-   * @param timeoutSeconds 0 for no timeout
+   * @param timeoutSeconds the query timeout; 0 for no timeout
    * @param maxFirstPageRows maximum number of result rows to fetch in the same round trip. If these
    *     rows are the whole result, the operation may be closed in that round trip too. With 0, no
    *     rows are fetched and the operation stays open

@@ -15,15 +15,15 @@ import org.apache.thrift.transport.TTransportException;
  * responding or asks the client to use another one. The new coordinator takes the session over,
  * that is, restores the session's state, when it receives the repeated call.
  *
- * <p>A call is repeated only if the server has promised to recognize repeated calls. Otherwise a
- * lost connection ends the session. Thread-safe.
+ * <p>A call is repeated only if the server declared, when the session was opened, that it
+ * recognizes repeated calls. Otherwise a lost connection ends the session. Thread-safe.
  */
 @SuppressWarnings("PatternMatchingInstanceof") // the driver supports Java 11
 final class SessionChannel {
   /**
    * A Thrift call. If the reply has an error status, the call must throw that status as an
    * SQLException, so that the channel can see whether the server asks for another coordinator. The
-   * call may run several times, each on another link.
+   * call may run several times, each time on a different link.
    */
   @FunctionalInterface
   interface Call<T> {
@@ -41,7 +41,7 @@ final class SessionChannel {
     NEVER
   }
 
-  /** The reply to a call was lost, but the session can continue. */
+  /** Thrown if the reply to a call was lost, but the session can continue. */
   static final class ReplyLostException extends SQLException {
     private static final long serialVersionUID = 1L;
 
@@ -70,7 +70,7 @@ final class SessionChannel {
   /** The server of the latest link. */
   private ConnectionOptions lastServer; // guarded by callLock
 
-  /** Null between the loss of a link and the next login. */
+  /** The link that calls are sent over; null between the loss of a link and the next login. */
   private volatile ServerLink link;
 
   private volatile int timeoutMillis;
@@ -145,7 +145,7 @@ final class SessionChannel {
         return result;
       } catch (SQLException e) {
         // A server of an older version cannot take sessions over and reports an unknown handle. The
-        // next server may be able to, so the search continues.
+        // next server may support the takeover, so the search continues.
         boolean isSessionUnknown = !isLinkConfirmed && ServerErrors.isUnknownHandle(e);
         if (!ServerErrors.asksForOtherCoordinator(e) && !isSessionUnknown) {
           throw wasReplyLost && ServerErrors.isOverload(e) ? refusedRepeatError(e) : e;
@@ -217,8 +217,9 @@ final class SessionChannel {
   }
 
   /**
-   * Returns whether a failure justifies a failover. Two failures do not: the expiry of a timeout
-   * that the user has configured, and an HTTP refusal that any other server would give too.
+   * Returns whether a failure justifies a failover. Two kinds of failure do not justify one: the
+   * expiry of a timeout that the user has configured, and an HTTP refusal that any other server
+   * would give too.
    */
   private static boolean isConnectionLoss(Exception failure) {
     return failure instanceof TTransportException
@@ -253,7 +254,8 @@ final class SessionChannel {
   private static SQLException refusedRepeatError(SQLException refusal) {
     return new SQLException(
         "The reply to a call was lost, and the next coordinator is too busy to say whether the call"
-            + " took effect. If it was a statement that changes data, check whether it took effect before you repeat"
+            + " took effect. If it was a statement that changes data, check whether it took"
+            + " effect before you repeat"
             + " it. The coordinator answered: "
             + refusal.getMessage(),
         "08S01",
@@ -277,8 +279,8 @@ final class SessionChannel {
    * running, a second connection to the same server is used.
    *
    * <p>If that server is lost, this method returns without having made the urgent call, and the
-   * running call fails over to another server. It is then up to the caller to send the urgent call
-   * to the new server, before the running call is repeated there.
+   * running call fails over to another server. The caller must then send the urgent call to the new
+   * server before the running call is repeated on that server.
    */
   void callUrgently(Call<?> call) throws SQLException {
     if (!tryLock()) {

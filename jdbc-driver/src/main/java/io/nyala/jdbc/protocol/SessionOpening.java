@@ -12,14 +12,14 @@ import org.apache.hive.service.rpc.thrift.TSessionHandle;
 import org.apache.thrift.TException;
 
 /**
- * Opens a session at the first server that accepts it, and holds that session's connection, handle
- * and settings.
+ * The connection, handle and settings of a newly opened session. {@link #open} opens the session at
+ * the first server that accepts it.
  */
 final class SessionOpening {
   /**
-   * The driver sends this key to ask for a session that another coordinator can take over, that is,
-   * continue after the first coordinator is lost. A server that returns the key promises to
-   * recognize each call that the driver repeats.
+   * The driver sends this configuration key in its OpenSession request to ask for a session that
+   * another coordinator can take over, that is, continue after the first coordinator is lost. A
+   * server that returns the key promises to recognize each call that the driver repeats.
    */
   private static final String TAKEOVER_KEY = "nyala.session.takeover";
 

@@ -71,7 +71,8 @@ final class SocketMessageTransport implements MessageTransport {
         shortenKeepAlive(socket);
       }
       socket.connect(new InetSocketAddress(options.host(), options.port()), millis);
-      // Limit each read of the handshake to three times the connect timeout, at least 3 s.
+      // Limit each read of the handshake to three times the connect timeout, but allow at least 3
+      // s.
       socket.setSoTimeout((int) Math.min(Math.max(millis, 1000) * 3L, Integer.MAX_VALUE));
       return options.usesTls() ? wrapInTls(options, socket) : socket;
     } catch (SSLException e) {
@@ -210,8 +211,8 @@ final class SocketMessageTransport implements MessageTransport {
               + options.address()
               + " ended during the login: "
               + failure.getMessage()
-              + ". Check that the server runs, and that the properties transport and ssl fit this"
-              + " port",
+              + ". Check that the server runs, and that the properties transport and ssl are"
+              + " correct for this port",
           "08001",
           failure);
     }
@@ -241,7 +242,7 @@ final class SocketMessageTransport implements MessageTransport {
     try {
       socket.close();
     } catch (IOException ignored) {
-      // Ignored: the socket is no longer used.
+      // The exception is ignored, because the socket is no longer used.
     }
   }
 }

@@ -243,7 +243,7 @@ public final class ThriftSession implements ServerSession {
 
   /**
    * Sends an ExecuteStatement call that {@link #cancelPendingExecution} can cancel. The call is
-   * safe to repeat, because the coordinator recognizes its operation id.
+   * safe to repeat, because the coordinator recognizes a repeated request by its operation id.
    */
   private StartedStatement callCancellably(Object executionId, Call<StartedStatement> call)
       throws SQLException {
@@ -547,7 +547,8 @@ public final class ThriftSession implements ServerSession {
     try {
       channel.call(Repeat.SAFE, () -> true, link -> link.client.CloseSession(request));
     } catch (SQLException e) {
-      // Do not wait for a coordinator to become available: a session that is left open expires.
+      // With failover, the error is ignored and the driver does not wait for another coordinator,
+      // because a session that is left open expires by itself.
       if (!channel.canFailOver()) {
         throw e;
       }

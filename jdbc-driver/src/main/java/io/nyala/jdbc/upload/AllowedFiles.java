@@ -15,13 +15,14 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Chooses the local files for the path of a LOAD DATA LOCAL, within the directories that the
- * application has allowed. The path names a file, a directory, or a glob pattern. As in Hive, names
- * that begin with a dot or an underscore are skipped in directories and patterns.
+ * Finds the local files that the path of a LOAD DATA LOCAL refers to. The files must be in the
+ * directories that the application has allowed. The path names a file, a directory, or a glob
+ * pattern. As in Hive, names that begin with a dot or an underscore are skipped in directories and
+ * patterns.
  *
- * <p>An application may run SQL written by untrusted users, who must learn nothing about other
- * files. A path outside the allowed directories therefore gets the same error whether it exists or
- * not. A symbolic link to such a path is rejected too.
+ * <p>An application may run SQL written by untrusted users, who must learn nothing about files
+ * outside these directories. A path outside the allowed directories therefore gets the same error
+ * whether it exists or not. A symbolic link to such a path is rejected too.
  */
 public final class AllowedFiles {
   /** The value of the connection property localDirectories that allows every directory. */
@@ -93,7 +94,9 @@ public final class AllowedFiles {
         throw invalidPathError(
             path,
             "no file on this machine matches it"
-                + (path.contains("${") ? ". Variables of the session are not replaced in it" : ""),
+                + (path.contains("${")
+                    ? ". Session variables are not substituted in a local path"
+                    : ""),
             null);
       }
       return files;
@@ -109,7 +112,7 @@ public final class AllowedFiles {
     String local = path.replaceFirst("(?i)^file:(//(localhost)?(?=/))?", "");
     if (local.isEmpty() || local.matches("(?s)[A-Za-z][A-Za-z0-9+.-]+://.*")) {
       throw invalidPathError(
-          path, "it names no file of this machine. Leave out LOCAL for HDFS", null);
+          path, "it names no file of this machine. To load from HDFS, leave out LOCAL", null);
     }
     String[] names = SEPARATOR.split(local, -1);
     int firstPattern = 0;

@@ -14,7 +14,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Sends the files of one LOAD DATA LOCAL in chunks, while the statement runs. The server's class
- * {@code UploadChunk} describes the protocol. Used once, by one thread.
+ * {@code UploadChunk} describes the protocol. An instance is used for one upload and is not
+ * thread-safe.
  */
 public final class FileUpload {
   /**
@@ -40,7 +41,8 @@ public final class FileUpload {
     /**
      * Sends one chunk.
      *
-     * @return false if the statement was busy, so that the chunk must be sent again
+     * @return false if the server could not accept the chunk yet, so that the chunk must be sent
+     *     again
      * @throws SQLException the statement's error, if the statement has failed or was cancelled
      */
     boolean send(String path, ByteBuffer bytes) throws SQLException;
@@ -49,7 +51,7 @@ public final class FileUpload {
   private final AllowedFiles allowedFiles;
   private final List<Path> files;
 
-  /** The content that the application supplied instead of files; otherwise null. */
+  /** The content that the application supplied instead of files; null if files are uploaded. */
   private final InputStream content;
 
   private final String contentFileName;
@@ -92,7 +94,7 @@ public final class FileUpload {
    * Sends all files. If this method throws, the caller must close the operation, so that the server
    * removes the bytes that it has received.
    *
-   * @param operationId the 16 bytes of the public part of the statement's operation handle
+   * @param operationId the 16-byte GUID in the statement's Thrift operation handle
    * @param progress receives the number of bytes sent so far
    */
   public void send(byte[] operationId, ChunkCall call, LongConsumer progress) throws SQLException {

@@ -12,8 +12,8 @@ public final class LoadDataText {
   private static final List<String> KEYWORDS = List.of("load", "data", "local", "inpath");
 
   /**
-   * The characters that have a special meaning after a backslash. Each stands for the character at
-   * the same index in {@code ESCAPED_CHARACTERS}.
+   * The characters that have a special meaning after a backslash. Each such escape stands for the
+   * character at the same index in {@code ESCAPED_CHARACTERS}.
    */
   private static final String ESCAPE_LETTERS = "0bnrtZ";
 

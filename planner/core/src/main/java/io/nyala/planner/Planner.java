@@ -165,7 +165,7 @@ public final class Planner {
    * Checks the new query for an existing view, in the same way as {@link #analyzeView(CreateView,
    * PlannerContext)}.
    *
-   * @param action the privilege that the user needs on the view: ALTER for ALTER VIEW
+   * @param action the privilege that the user needs on the view, such as ALTER for ALTER VIEW
    */
   public ViewAnalysis analyzeView(
       CreateView statement, AccessAction action, PlannerContext context) {
@@ -201,8 +201,8 @@ public final class Planner {
   }
 
   /**
-   * Checks that queries may be rewritten to read a materialized view. That requires the view's
-   * query to give the same rows to every user at any time.
+   * Checks that queries may be rewritten to read a materialized view. Such a rewrite requires that
+   * the view's query returns the same rows to every user at any time.
    *
    * @throws io.nyala.spi.error.NyalaException SEMANTIC_ERROR if the rows can differ
    */

@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * Reads a file that holds a 256-bit key as 64 hex digits. The key never appears in a log or
- * message.
+ * Reads a file that holds a 256-bit key as 64 hex digits. This class never writes the key to a log
+ * or an error message.
  */
 public final class KeyFile {
   /** Length of a key in bytes. */

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Configuration keys of logins, policies and audit, as written in {@code nyala-site.xml}. The keys
- * that only the policy admin (the server that stores policies) reads are in {@link
- * PolicyAdminKeys}.
+ * Declares the configuration keys for logins, access policies and the audit log, which are set in
+ * {@code nyala-site.xml}. The policy admin is the server that stores the policies. The keys that
+ * only this server reads are in {@link PolicyAdminKeys}.
  */
 public final class SecurityKeys {
   private SecurityKeys() {}

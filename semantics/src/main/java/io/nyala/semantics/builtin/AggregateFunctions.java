@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * Declares the aggregate functions and their signatures. {@link
  * io.nyala.semantics.function.FunctionRegistry} documents the format of each function's partial
- * result. Tasks exchange partial results in a distributed aggregation.
+ * result, which tasks exchange in a distributed aggregation.
  */
 final class AggregateFunctions {
   private AggregateFunctions() {}

@@ -2,7 +2,10 @@ package io.nyala.semantics.builtin;
 
 import io.nyala.semantics.function.FunctionTable;
 
-/** Declares the arithmetic and bitwise operators. */
+/**
+ * Declares the arithmetic and bitwise operators. A function that is marked as leakproof cannot
+ * reveal its arguments through errors or running time.
+ */
 final class ArithmeticFunctions {
   private ArithmeticFunctions() {}
 

@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 
 /**
- * Chooses the signature and the kernel of each arithmetic operator from its operand types. A kernel
- * is the static method that computes the result.
+ * Chooses the signature and the kernel of each arithmetic operator from its operand types. A
+ * signature consists of the parameter types and the result type. A kernel is the static method that
+ * computes the result.
  */
 final class ArithmeticRules {
   /** Describes the valid operands in the error message for wrong operand types. */

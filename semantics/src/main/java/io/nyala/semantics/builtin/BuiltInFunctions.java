@@ -3,7 +3,7 @@ package io.nyala.semantics.builtin;
 import io.nyala.semantics.function.FunctionRegistry;
 import io.nyala.semantics.function.FunctionTable;
 
-/** Holds the functions that every session has. */
+/** Holds the registry of the built-in SQL functions, which are available in every session. */
 public final class BuiltInFunctions {
   private static final FunctionRegistry REGISTRY = create();
 

@@ -256,7 +256,10 @@ final class ComparisonFunctions {
     return Signature.scalar(java.util.Collections.nCopies(argumentTypes.size(), common), common);
   }
 
-  /** Widens a decimal type so that it holds the values of all integer and decimal arguments. */
+  /**
+   * Widens a decimal type so that the type can hold the values of all integer and decimal
+   * arguments.
+   */
   private static DataType widenDecimal(DataType common, List<DataType> argumentTypes) {
     if (common.kind() != TypeKind.DECIMAL) {
       return common;

@@ -328,7 +328,10 @@ final class DateFunctions {
         .resolve(name, argumentTypes, constants);
   }
 
-  /** Returns the type of a decimal after trunc has cut it to {@code digits} decimal places. */
+  /**
+   * Returns the result type of trunc for a decimal that is truncated to {@code digits} decimal
+   * places.
+   */
   private static DecimalType truncResultType(DecimalType type, int digits) {
     int integerDigits = type.precision() - type.scale();
     int scale = Math.max(0, Math.min(digits, DataType.MAX_DECIMAL_PRECISION - integerDigits));

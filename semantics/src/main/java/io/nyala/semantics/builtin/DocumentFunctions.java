@@ -23,8 +23,8 @@ import io.nyala.spi.type.TypeKind;
 import java.util.List;
 
 /**
- * Declares functions over structured strings and binary values: JSON, XML, URLs, character sets and
- * encryption.
+ * Declares the functions that extract values from JSON, XML and URLs, and the functions that
+ * encode, decode, encrypt and decrypt data.
  */
 final class DocumentFunctions {
   private DocumentFunctions() {}

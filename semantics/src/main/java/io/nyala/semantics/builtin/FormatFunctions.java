@@ -117,6 +117,7 @@ final class FormatFunctions {
     return argument.type().equals(STRING) ? argument : new Expression.Cast(argument, STRING);
   }
 
+  /** Returns the letter that represents a type in the first argument of a rewritten printf call. */
   private static char typeLetter(TypeKind kind) {
     return switch (kind) {
       case BOOLEAN -> 'B';

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Declares the hash functions with which Hive assigns rows to buckets. The table property
- * bucketing_version selects the function: 1 selects {@code hash}, and 2 selects {@code
+ * bucketing_version selects the function: version 1 uses {@code hash}, and version 2 uses {@code
  * murmur_hash}. A call with several arguments is rewritten to calls with one argument each: {@code
  * hash(a, b)} becomes {@code 31 * hash(a) + hash(b)}.
  */

@@ -34,8 +34,9 @@ final class MaskFunctions {
   private static final Expression KEEP_CHARACTER = new Expression.Literal(STRING, "");
 
   /**
-   * The default replacement characters. In list order, they replace uppercase letters, lowercase
-   * letters, digits in a string, other characters, and digits of an integer value.
+   * The default replacement characters. In the order of the list, these characters replace
+   * uppercase letters, lowercase letters, digits in a string, other characters, and digits of an
+   * integer value.
    */
   private static final List<Expression> DEFAULT_REPLACEMENTS =
       List.of(
@@ -211,7 +212,7 @@ final class MaskFunctions {
   }
 
   /**
-   * Converts the argument that gives a mask's replacement character to a string.
+   * Converts an argument that specifies a replacement character into a string expression.
    *
    * <ul>
    *   <li>A string is returned unchanged.

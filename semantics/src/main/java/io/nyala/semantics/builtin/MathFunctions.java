@@ -80,7 +80,8 @@ final class MathFunctions {
     table
         .scalar(
             "log",
-            "log([base,] x) - the logarithm (the default base is e); NULL unless x > 0 and base > 1")
+            "log([base,] x) - the logarithm (the default base is e); NULL unless x > 0 and base >"
+                + " 1")
         .leakproof()
         .overload(DOUBLE, DOUBLE)
         .overload(DOUBLE, DOUBLE, DOUBLE)
@@ -218,9 +219,9 @@ final class MathFunctions {
   }
 
   /**
-   * Returns the signature rule of the rounding functions. If the input is a decimal and the second
-   * argument (the number of decimal places) is not a constant, the result has the scale of the
-   * input.
+   * Returns the rule that derives the parameter types and the result type of a rounding function.
+   * If the input is a decimal and the second argument (the number of decimal places) is not a
+   * constant, the result has the scale of the input.
    */
   static SignatureRuleWithConstants roundingSignatureRule(RoundedTypeRule decimalResultType) {
     return (name, argumentTypes, constants) -> {

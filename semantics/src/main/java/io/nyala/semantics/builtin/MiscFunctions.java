@@ -23,9 +23,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Declares miscellaneous functions. They include type conversions such as {@code int(x)},
- * assertions, {@code typeof}, {@code uuid}, {@code likeall} and {@code likeany}. They also include
- * the functions that round a timestamp down to the start of its day, month or other period.
+ * Declares miscellaneous functions. These functions include type conversions such as {@code
+ * int(x)}, assertions, {@code typeof}, {@code uuid}, {@code likeall} and {@code likeany}. This
+ * class also declares the functions that round a timestamp down to the start of its day, month or
+ * other period.
  */
 final class MiscFunctions {
   private MiscFunctions() {}
@@ -175,7 +176,7 @@ final class MiscFunctions {
     TypeKind kind = argumentTypes.get(0).kind();
     if (kind == TypeKind.TIMESTAMPLOCALTZ) {
       // A TIMESTAMP WITH LOCAL TIME ZONE is stored in UTC and is not converted to the session's
-      // time zone here. Functions such as floor_day therefore round it down in UTC, as in Hive.
+      // time zone here. Functions such as floor_day therefore round the value in UTC, as in Hive.
       return Signature.scalar(argumentTypes, argumentTypes.get(0));
     }
     if (kind != TypeKind.TIMESTAMP && kind != TypeKind.VOID) {

@@ -4,8 +4,8 @@ import io.nyala.semantics.function.FunctionTable;
 
 /**
  * Declares the functions that the planner implements itself: syntax such as CASE, window functions,
- * table functions, and session values such as current_user(). They are declared here only so that
- * SHOW FUNCTIONS lists them and DESCRIBE FUNCTION explains them.
+ * table functions, and session values such as current_user(). These functions are declared here
+ * only so that SHOW FUNCTIONS lists them and DESCRIBE FUNCTION explains them.
  */
 final class PlannerImplementedFunctions {
   private PlannerImplementedFunctions() {}
@@ -16,7 +16,8 @@ final class PlannerImplementedFunctions {
         "CASE a WHEN b THEN c [WHEN d THEN e]* [ELSE f] END - c if a = b, e if a = d, else f");
     table.plannerImplemented(
         "when",
-        "CASE WHEN a THEN b [WHEN c THEN d]* [ELSE e] END - b if a is true, d if c is true, else e");
+        "CASE WHEN a THEN b [WHEN c THEN d]* [ELSE e] END - b if a is true, d if c is true, else"
+            + " e");
     table.plannerImplemented("in", "a IN (b, c, …) - true if a equals one of the values");
     table
         .plannerImplemented(

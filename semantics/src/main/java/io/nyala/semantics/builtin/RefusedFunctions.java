@@ -3,7 +3,7 @@ package io.nyala.semantics.builtin;
 import io.nyala.semantics.function.FunctionTable;
 
 /**
- * Declares functions that Hive has and Nyala does not support. Calling one of them fails with an
+ * Declares the Hive functions that Nyala does not support. A call of such a function fails with an
  * error that contains the reason declared here.
  */
 final class RefusedFunctions {

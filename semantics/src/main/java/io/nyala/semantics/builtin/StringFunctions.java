@@ -216,7 +216,8 @@ final class StringFunctions {
     table
         .scalar(
             "substring_index",
-            "substring_index(text, separator, n) - the part of the text before the n-th separator; if n"
+            "substring_index(text, separator, n) - the part of the text before the n-th"
+                + " separator; if n"
                 + " is negative, the part after the n-th separator from the end")
         .example("substring_index('www.apache.org', '.', 2)", "'www.apache'")
         .overload(STRING, STRING, STRING, INT)
@@ -255,7 +256,8 @@ final class StringFunctions {
     table
         .scalar(
             "rlike",
-            "text rlike expression - true if a part of the text matches the Java regular expression")
+            "text rlike expression - true if a part of the text matches the Java regular"
+                + " expression")
         .alias("regexp", "regexp_like")
         .overload(BOOLEAN, STRING, STRING)
         .kernel(PatternKernels.class, "rlike");
@@ -349,7 +351,10 @@ final class StringFunctions {
     return Signature.scalar(Collections.nCopies(argumentTypes.size(), STRING), STRING);
   }
 
-  /** Returns the signature of concat_ws: a separator, then strings or arrays of strings. */
+  /**
+   * Returns the signature of concat_ws, which takes a separator followed by strings or arrays of
+   * strings.
+   */
   private static Signature concatWsSignature(String name, List<DataType> argumentTypes) {
     if (argumentTypes.get(0).isNested()) {
       throw Arguments.wrongTypesError(

@@ -115,7 +115,7 @@ public final class CastKernels {
     return (float) value;
   }
 
-  /** Converts to FLOAT if {@code bits} is 32, or to DOUBLE if it is 64. */
+  /** Converts a value to FLOAT if {@code bits} is 32, or to DOUBLE if {@code bits} is 64. */
   public static double toFloating(boolean value, int bits) {
     return value ? 1 : 0;
   }
@@ -321,7 +321,9 @@ public final class CastKernels {
     result.set(text.data, text.start, Utf8.skipCharacters(text, 0, length));
   }
 
-  /** Converts to CHAR, whose values are stored without trailing spaces. */
+  /**
+   * Converts text to a CHAR of the given length. CHAR values are stored without trailing spaces.
+   */
   public static void toChar(ByteRange text, int length, ByteRange result) {
     int end = Utf8.skipCharacters(text, 0, length);
     while (end > 0 && text.at(end - 1) == ' ') {

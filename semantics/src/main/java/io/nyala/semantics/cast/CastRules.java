@@ -51,7 +51,8 @@ public final class CastRules {
       return null;
     }
     if (to.isNested()) {
-      throw new IllegalStateException("No kernel casts to the nested type " + to.hiveName());
+      throw new IllegalStateException(
+          "No kernel (implementing method) exists for a cast to the nested type " + to.hiveName());
     }
     if (isTimestampWithLocalZone(from) || isTimestampWithLocalZone(to)) {
       return timeZoneKernel(from, to);

@@ -38,7 +38,10 @@ public final class NestedValueFormatter {
     this.zoneConverter = new TimeZoneConverter(zone);
   }
 
-  /** Appends a value. A NULL value is printed as the word {@code null}. */
+  /**
+   * Appends the text of the value at {@code position} to {@code out}. A NULL value is printed as
+   * the word {@code null}.
+   */
   public void append(DataType type, VectorView view, int position, BytesBuilder out) {
     if (view.isNull(position)) {
       out.append(NULL_TEXT, 0, NULL_TEXT.length);

@@ -7,11 +7,13 @@ import io.nyala.semantics.value.NullFlag;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 
-/** Parses and prints numbers. White space around a number is ignored. */
+/**
+ * Parses numbers from text, and formats decimals as text. White space around a number is ignored.
+ */
 public final class NumberText {
   /**
-   * Maximum length of a text that is parsed as a decimal. A longer text gives NULL. The limit is
-   * far above the 38 digits that a decimal can hold.
+   * Maximum length of a text that is parsed as a decimal. A longer text is converted to NULL. The
+   * limit is far above the 38 digits that a decimal can hold.
    */
   private static final int MAX_DECIMAL_TEXT_LENGTH = 1_000;
 

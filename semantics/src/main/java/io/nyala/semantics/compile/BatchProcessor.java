@@ -22,8 +22,8 @@ public interface BatchProcessor {
    * Computes the projections for selected rows of a batch.
    *
    * @param selected the positions of the selected rows in ascending order, as written by {@link
-   *     #filter}. Only the first {@code count} are used. The processor keeps no reference to the
-   *     array.
+   *     #filter}. Only the first {@code count} positions are used. The processor keeps no reference
+   *     to the array.
    * @return a batch of {@code count} rows with one column per projection; columns may share arrays
    *     with the input batch
    */

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Evaluates a call of a function that processes whole columns (a {@link ColumnKernel}). Computes a
- * column for each argument and passes these columns to the function.
+ * Evaluates a call of a function that processes whole columns (a {@link ColumnKernel}). The
+ * evaluator computes a column for each argument and passes these columns to the function.
  */
 final class ColumnKernelEvaluator implements ExpressionEvaluator {
   private final Expression.Call call;

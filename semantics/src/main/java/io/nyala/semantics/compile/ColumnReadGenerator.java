@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Generates the code that reads one column. Once per batch, the generated code stores the arrays of
- * the column's vector in fields. For each row, it loads the row's value from these arrays.
+ * the column's vector in fields. For each row, the generated code loads the row's value from these
+ * arrays.
  *
  * @param columnIndex the index of the column in the input batch
  * @param vectorClassName the simple name of the vector class that holds the column's values
@@ -104,8 +105,8 @@ record ColumnReadGenerator(
   }
 
   /**
-   * Generates the first statements of a method. They copy the references to the column's arrays
-   * from fields to local variables.
+   * Generates the first statements of a generated method. These statements copy the references to
+   * the column's arrays from fields to local variables.
    */
   void generateLocals(StringBuilder code) {
     for (String declaration : arrayDeclarations) {

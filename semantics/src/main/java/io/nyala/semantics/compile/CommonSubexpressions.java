@@ -128,8 +128,9 @@ final class CommonSubexpressions {
     /**
      * Whether the group's first expression is leakproof: it never fails and reveals nothing about
      * its arguments. A group that reads a single column has either only leakproof expressions or
-     * none. A leakproof group can be computed once for the column's whole dictionary. Other groups
-     * must not be, because the dictionary can hold values of rows that were filtered out.
+     * none. A leakproof group can be computed once for the column's whole dictionary. A group that
+     * is not leakproof must not be computed for the whole dictionary, because the dictionary can
+     * hold values of rows that were filtered out.
      */
     private final boolean leakproof;
 

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * subexpressions. The first rows are interpreted, and code is generated only when more rows arrive.
  *
  * <p>The generated code for a filter or projection has two variants, each generated on first use.
- * One variant reads flat vectors, which store one value per row. The other reads vectors of any
- * encoding. If the only input column is dictionary-encoded, the expressions are evaluated once per
- * dictionary entry instead of once per row.
+ * One variant reads flat vectors, which store one value per row. The other variant reads vectors of
+ * any encoding. If the only input column is dictionary-encoded, the expressions are evaluated once
+ * per dictionary entry instead of once per row.
  */
 final class CompiledEvaluator implements ExpressionEvaluator {
   /**
@@ -60,7 +60,10 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   /** One interpreter per expression; null until a row must be interpreted. */
   private @Nullable List<InterpretedEvaluator> interpreters;
 
-  /** False after the generated source has failed to compile. */
+  /**
+   * Whether compilation is still attempted. The field becomes false after the generated source has
+   * failed to compile.
+   */
   private boolean compilable = true;
 
   /** Number of rows that remain to be interpreted before code is generated. */
@@ -142,8 +145,8 @@ final class CompiledEvaluator implements ExpressionEvaluator {
   /**
    * Returns whether the program for flat vectors can be used. Returns false for non-deterministic
    * expressions, which always use the general program that handles every encoding. Each program has
-   * its own random generator, so switching between the two would restart the sequence of random
-   * numbers.
+   * its own random generator, so switching between the two programs would restart the sequence of
+   * random numbers.
    */
   private boolean canUseFlatProgram(VectorView[] views, int size) {
     for (VectorView view : views) {

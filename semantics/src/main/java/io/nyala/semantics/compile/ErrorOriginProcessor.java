@@ -29,7 +29,7 @@ final class ErrorOriginProcessor implements BatchProcessor {
   private final EvaluationContext context;
 
   /**
-   * The origin to report if the interpreter cannot reproduce an error. It is the first name of a
+   * The origin to report if the interpreter cannot reproduce an error. This origin is the first
    * view or policy that was found in the expressions.
    */
   private final String fallbackOrigin;

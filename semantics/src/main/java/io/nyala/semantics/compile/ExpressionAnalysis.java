@@ -131,8 +131,8 @@ final class ExpressionAnalysis {
 
   /**
    * Prepares an expression for code generation. An AND, OR, CASE or COALESCE with many operands is
-   * split into an equivalent tree of smaller nodes. This keeps the generated methods small. In
-   * addition, constant expressions in IN lists are replaced by literals.
+   * split into an equivalent tree of smaller nodes. The splitting keeps the generated methods
+   * small. In addition, constant expressions in IN lists are replaced by literals.
    */
   static Expression prepareForCompilation(Expression node) {
     List<Expression> children = new ArrayList<>();

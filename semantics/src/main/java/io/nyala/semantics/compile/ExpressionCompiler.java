@@ -53,8 +53,8 @@ public final class ExpressionCompiler {
 
   /**
    * Creates a compiler that interprets each expression for its first {@code interpretedRows} rows,
-   * and generates code only if more rows follow. This helps small inputs, because generating a
-   * class takes as long as interpreting thousands of rows.
+   * and generates code only if more rows follow. The delay makes small inputs faster, because
+   * generating a class takes as long as interpreting thousands of rows.
    *
    * @param interpretedRows number of rows to interpret, per expression and processor
    */
@@ -147,7 +147,7 @@ public final class ExpressionCompiler {
    * a class takes only a few milliseconds.
    *
    * <p>The Java compiler is warmed up only if this instance generates code from the first row on.
-   * Any other instance interprets the single row of the sample.
+   * Any other instance only interprets the sample, which has a single row.
    */
   public void warmUp() {
     Expression number = new Expression.ColumnReference(0, DataType.BIGINT);
@@ -217,8 +217,8 @@ public final class ExpressionCompiler {
   }
 
   /**
-   * Compiles the source, unless its class is cached, and creates an instance. Returns empty if the
-   * source cannot be compiled.
+   * Compiles the generated source, unless its class is already cached, and creates an instance of
+   * that class. Returns empty if the source cannot be compiled.
    */
   Optional<RowProgram> createProgram(GeneratedSource source, EvaluationContext context) {
     Constructor<? extends RowProgram> constructor = constructorsBySource.get(source.classBody());

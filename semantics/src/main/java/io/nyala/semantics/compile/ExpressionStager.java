@@ -34,9 +34,9 @@ final class ExpressionStager {
   }
 
   /**
-   * Returns whether a node must be evaluated a whole column at a time. This is the case if an
-   * argument or the result has a nested type, or if the node's function is implemented by a {@link
-   * ColumnKernel}.
+   * Returns whether a node must be evaluated a whole column at a time. A node must be evaluated
+   * that way if an argument or the result has a nested type, or if the node's function is
+   * implemented by a {@link ColumnKernel}.
    */
   private static boolean isColumnar(Expression node) {
     return node.type().isNested()

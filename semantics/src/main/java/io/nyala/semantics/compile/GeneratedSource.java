@@ -3,10 +3,11 @@ package io.nyala.semantics.compile;
 import java.util.List;
 
 /**
- * The Java source of a class that is generated to evaluate expressions (a {@link RowProgram}).
+ * Holds the Java source of a class that is generated to evaluate expressions (a {@link
+ * RowProgram}).
  *
- * @param classBody the source between the braces of the class. It does not contain the literals, so
- *     expressions that differ only in their literals have the same class body.
+ * @param classBody the source between the braces of the class. The body does not contain the
+ *     literals, so expressions that differ only in their literals have the same class body.
  * @param columns the indexes of the input columns that the generated class reads. The columns must
  *     be passed to the class in this order.
  * @param constants the values of the literals, which are passed to the constructor of the generated

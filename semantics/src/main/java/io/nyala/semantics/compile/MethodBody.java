@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the body of a generated method whose code runs once per row. Tracks which input columns
- * the code reads and which expressions it has already computed. A value that was computed inside a
- * block is available until the end of that block.
+ * the code reads and which expressions the code has already computed. A value that was computed
+ * inside a block is available until the end of that block.
  */
 final class MethodBody {
   final StringBuilder code = new StringBuilder();

@@ -11,8 +11,8 @@ sealed interface ProjectionStep {
   /**
    * Computes the columns of this step and stores them in {@code columns}.
    *
-   * @param rows the positions of the selected rows in the batch; only the first {@code count} are
-   *     used
+   * @param rows the positions of the selected rows in the batch; only the first {@code count}
+   *     positions are used
    * @param columns the array of all output columns; each step fills only its own elements
    * @return size in bytes of the strings, arrays and maps that were created
    */

@@ -49,8 +49,8 @@ final class SourceGenerator {
   private static final int MAX_INLINE_CHILD_NODES = 12;
 
   /**
-   * The head of the generated loop over rows. Cancellation is checked in an outer loop, so that the
-   * inner loop contains only the expression's code.
+   * The code that opens the generated loop over rows. Cancellation is checked in an outer loop, so
+   * that the inner loop contains only the expression's code.
    */
   private static final String ROW_LOOP_OPENING_CODE =
       """
@@ -461,9 +461,9 @@ final class SourceGenerator {
   }
 
   /**
-   * Code to emit after the current function call. Some functions write their result into a
-   * temporary object; this code copies the result to the node's result variable. Set by {@link
-   * #generateArgumentList}.
+   * Holds the code to emit after the current function call. Some functions write their result into
+   * a temporary object; this code copies the result to the node's result variable. {@link
+   * #generateArgumentList} sets this field.
    */
   private String codeToCopyCallResult = "";
 
@@ -544,8 +544,8 @@ final class SourceGenerator {
   }
 
   /**
-   * Returns the name of the object to which a called function writes its result. That is the result
-   * variable itself, or a temporary object if the function needs another type.
+   * Returns the name of the object to which a called function writes its result. This object is the
+   * result variable itself, or a temporary object if the function needs another type.
    */
   private String generateResultArgument(
       Class<?> parameter, DataType result, String resultVariable, MethodBody body) {

@@ -13,9 +13,9 @@ import java.util.List;
 
 /**
  * Evaluates expressions that contain ARRAY, MAP or STRUCT values in two stages. The first stage
- * evaluates the subexpressions that use such values (the parts), a whole column at a time. Their
- * results are appended to the batch as additional columns. The second stage evaluates the remaining
- * expression over that batch, with compiled code.
+ * evaluates the subexpressions that use such values (the parts), a whole column at a time. The
+ * results of the parts are appended to the batch as additional columns. The second stage evaluates
+ * the remaining expression over that batch, with compiled code.
  *
  * <p>The first stage evaluates the parts for all rows, even for rows in which an enclosing CASE
  * would not need the part. If a part fails, the interpreter evaluates the whole expression again.
@@ -99,7 +99,7 @@ final class StagedEvaluator implements ExpressionEvaluator {
 
   /**
    * Returns normally if the caller should retry a failed batch with the interpreter, and rethrows
-   * the error otherwise. An error that a data value caused is worth a retry: the value may be in a
+   * the error otherwise. A batch is retried if a data value caused the error: the value may be in a
    * CASE branch that is not taken, and the interpreter skips such branches. Errors such as
    * cancellation and lack of memory are rethrown.
    *

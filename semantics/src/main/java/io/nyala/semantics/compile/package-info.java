@@ -1,5 +1,5 @@
 /**
- * Evaluation of filters and projections over batches. Expressions are compiled to loops over
+ * Evaluates filters and projections over batches of rows. Expressions are compiled to loops over
  * primitive arrays. Expressions that cannot be compiled are interpreted. The functions themselves
  * belong in {@code io.nyala.semantics.kernel}. Read first: {@link
  * io.nyala.semantics.compile.ExpressionCompiler}.

@@ -45,8 +45,8 @@ public final class Arguments {
   }
 
   /**
-   * Checks the number of arguments. Throws an error with the code ARGUMENT_COUNT if it is below
-   * {@code minCount} or above {@code maxCount}.
+   * Checks the number of arguments. Throws an error with the code ARGUMENT_COUNT if the number is
+   * below {@code minCount} or above {@code maxCount}.
    */
   public static void checkCount(
       String name, List<? extends DataType> argumentTypes, int minCount, int maxCount) {
@@ -63,8 +63,8 @@ public final class Arguments {
   }
 
   /**
-   * Returns a rule that chooses the overload with the cheapest implicit conversions. If several are
-   * equally cheap, the first one listed wins.
+   * Returns a rule that chooses the overload with the cheapest implicit conversions. If several
+   * overloads are equally cheap, the rule chooses the first of them in the list.
    */
   public static SignatureRule ruleForOverloads(List<Signature> overloads) {
     return (name, argumentTypes) -> {

@@ -27,8 +27,8 @@ public record ColumnCall(
   }
 
   /**
-   * Computes the result of one row and writes it to the result builder. It is called only for rows
-   * in which no argument is NULL.
+   * Computes the result of one row and writes it to the result builder. The function is called only
+   * for rows in which no argument is NULL.
    */
   @FunctionalInterface
   public interface RowFunction {

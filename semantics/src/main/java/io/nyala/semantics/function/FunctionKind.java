@@ -8,17 +8,17 @@ public enum FunctionKind {
   AGGREGATE,
   /**
    * A special form: syntax such as CASE, or a session value such as current_user(). The planner
-   * implements it; the registry holds only the form's name and documentation.
+   * implements the form; the registry holds only the form's name and documentation.
    */
   FORM,
   /**
-   * Returns one value per row, computed from the rows around it. Requires OVER. The planner
-   * implements it.
+   * Returns one value per row, computed from other rows of the row's window. A call requires OVER.
+   * The planner implements these functions.
    */
   WINDOW,
   /**
-   * Returns any number of rows for each input row. Used in LATERAL VIEW or alone in SELECT. The
-   * planner implements it.
+   * Returns any number of rows for each input row. Such a function is used in LATERAL VIEW, or as
+   * the only item of a SELECT list. The planner implements these functions.
    */
   TABLE,
   /** A Hive function that Nyala does not support. The function's documentation gives the reason. */

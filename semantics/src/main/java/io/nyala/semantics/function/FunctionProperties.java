@@ -18,12 +18,18 @@ public record FunctionProperties(boolean deterministic, boolean leakproof, boole
   /** The properties of a deterministic function that may fail or run for a long time. */
   public static final FunctionProperties PURE = new FunctionProperties(true, false, false);
 
-  /** Deterministic. The function never fails and takes bounded time. */
+  /** The properties of a deterministic function that never fails and takes bounded time. */
   public static final FunctionProperties LEAKPROOF = new FunctionProperties(true, true, false);
 
-  /** Deterministic within a query, but may depend on the query's time, time zone or user. */
+  /**
+   * The properties of a function that is deterministic within a query, but may depend on the
+   * query's time, time zone or user.
+   */
   public static final FunctionProperties STABLE = new FunctionProperties(true, false, true);
 
-  /** Not deterministic. The function may return a different value for each row, as rand() does. */
+  /**
+   * The properties of a non-deterministic function, which may return a different value for each
+   * row, as rand() does.
+   */
   public static final FunctionProperties VOLATILE = new FunctionProperties(false, false, false);
 }

@@ -49,12 +49,14 @@ import java.util.TreeMap;
  *   <li>{@code collect_list}, {@code collect_set}: the ARRAY itself, never NULL
  *   <li>{@code histogram_numeric}: the maximum number of bins (INT), then the ARRAY of bins; NULL
  *       while n = 0
- *   <li>{@code percentile} family: one BINARY column, NULL while n = 0. It holds, in big-endian
- *       order: the number of requested percentiles (int), these percentiles, the maximum number of
- *       bins (int, 0 for the exact functions), the number of entries (int), and the entries. Each
- *       entry is a value (double) and its count (long); the values are in ascending order.
- *   <li>{@code approx_distinct}: one BINARY column, NULL while n = 0. It holds a HyperLogLog sketch
- *       of the values' 64-bit hashes, in the compact format of Apache DataSketches.
+ *   <li>{@code percentile} family: one BINARY column, NULL while n = 0. The column holds, in
+ *       big-endian order: the number of requested percentiles (int), these percentiles, the maximum
+ *       number of bins (int, 0 for the exact functions), the number of entries (int), and the
+ *       entries. Each entry is a value (double) and its count (long); the values are in ascending
+ *       order.
+ *   <li>{@code approx_distinct}: one BINARY column, NULL while n = 0. The column holds a
+ *       HyperLogLog sketch of the values' 64-bit hashes, in the compact format of Apache
+ *       DataSketches.
  * </ul>
  */
 public final class FunctionRegistry {

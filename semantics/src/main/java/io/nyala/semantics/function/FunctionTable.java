@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects function definitions, with one {@link Entry} per function. It is the builder of a {@link
- * FunctionRegistry}.
+ * Collects function definitions, with one {@link Entry} per function. This class is the builder of
+ * a {@link FunctionRegistry}.
  */
 public final class FunctionTable {
   private final List<Entry> entries = new ArrayList<>();
@@ -132,7 +132,10 @@ public final class FunctionTable {
       return this;
     }
 
-    /** Adds lines to the extended documentation. They are printed before the examples. */
+    /**
+     * Adds lines to the extended documentation. DESCRIBE FUNCTION EXTENDED prints these lines
+     * before the examples.
+     */
     public Entry note(String... lines) {
       notes.addAll(List.of(lines));
       return this;

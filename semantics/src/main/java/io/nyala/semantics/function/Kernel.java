@@ -17,17 +17,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The implementation of one overload of a SQL function: a public static method. Its parameters are
- * primitives and holders, which are mutable objects that are reused for each row. The interpreter
- * and compiled code both call this method. The method has these parameters, in this order:
+ * The implementation of one overload of a SQL function: a public static method. The method's
+ * parameters are primitives and holders, which are mutable objects that are reused for each row.
+ * The interpreter and compiled code both call this method. The method has these parameters, in this
+ * order:
  *
  * <ol>
  *   <li>the arguments, each in the Java type for its SQL type: {@code boolean} for BOOLEAN, {@code
  *       long}, {@code double}, {@link Int128}, {@link TimestampHolder} or {@link ByteRange}. A
  *       variadic function takes all its arguments in one array. If the method is {@link NullAware},
  *       each argument is followed by a boolean that tells whether it is NULL.
- *   <li>{@code int} constants, such as scales, precisions and lengths. They are derived from the
- *       argument and result types.
+ *   <li>{@code int} constants, such as scales, precisions and lengths. The constants are derived
+ *       from the argument and result types.
  *   <li>optionally the {@link EvaluationContext}, and optionally one state object, which keeps
  *       things such as compiled patterns, digests or buffers between rows. The state object's class
  *       needs a public constructor without parameters. Each evaluator creates one state object for
@@ -88,9 +89,9 @@ public record Kernel(
    *
    * <p>A decimal of up to 18 digits is normally represented as a {@code long}. If no method accepts
    * {@code long}, a method that uses {@link Int128} is chosen instead. The code that invokes such a
-   * method must convert in both directions. It widens each short decimal argument to {@link
-   * Int128}. It takes the low 64 bits of an {@link Int128} result if the result type has at most 18
-   * digits.
+   * method must convert in both directions. That code widens each short decimal argument to {@link
+   * Int128}, and takes the low 64 bits of an {@link Int128} result if the result type has at most
+   * 18 digits.
    *
    * @throws IllegalStateException if there is no such method; a test checks that the methods exist
    *     for all registered functions

@@ -105,7 +105,10 @@ public final class HiveHashes {
     return Murmur3.hash(bytes, start, length);
   }
 
-  /** Divides by 10 as long as the division is exact, at most {@code scale} times. */
+  /**
+   * Removes trailing zeros: divides {@code value} by 10 as long as the division is exact, at most
+   * {@code scale} times.
+   */
   private static void stripTrailingZeros(Int128 value, int scale, Int128 quotient) {
     for (int remainingDigits = scale; remainingDigits > 0 && !value.isZero(); remainingDigits--) {
       quotient.set(value);

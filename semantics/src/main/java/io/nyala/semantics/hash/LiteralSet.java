@@ -28,7 +28,7 @@ public final class LiteralSet {
 
   /**
    * For each slot, the second 64-bit word of the stored constant: the low half of a 128-bit
-   * decimal, or the nanoseconds of a timestamp. It is 0 for all other types.
+   * decimal, or the nanoseconds of a timestamp. The word is 0 for all other types.
    */
   private final long[] secondWords;
 

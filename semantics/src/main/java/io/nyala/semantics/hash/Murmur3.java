@@ -4,7 +4,7 @@ package io.nyala.semantics.hash;
  * Computes the 32-bit x86 MurmurHash3 by Austin Appleby (public domain). The methods named {@code
  * hash…} compute the variant that Hive uses for tables with bucketing_version 2. That variant has
  * its own seed. The variant also treats the trailing bytes (those after the last complete four-byte
- * block) as signed. This changes the result if a trailing byte is above 127.
+ * block) as signed. The signed treatment changes the result if a trailing byte is above 127.
  */
 public final class Murmur3 {
   private static final int HIVE_SEED = 104_729;

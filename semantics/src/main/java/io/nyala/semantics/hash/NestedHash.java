@@ -16,9 +16,9 @@ import java.util.List;
  * Computes Hive's hashes of nested values (ARRAY, MAP, STRUCT and UNIONTYPE) for the SQL functions
  * hash() and murmur_hash(). Arrays and structs combine the hashes of their elements and fields with
  * {@code hash = 31 * hash + nextHash}. A map adds up {@code keyHash ^ valueHash} of all its
- * entries. As in Hive, murmur_hash() uses Murmur3 only for the keys of a map; for the map's values
- * it uses the algorithm of hash(). Thread-safe: each call of the static method {@code computeHash}
- * creates its own instance.
+ * entries. As in Hive, murmur_hash() uses Murmur3 only for the keys of a map; the map's values are
+ * hashed with the algorithm of hash(). Thread-safe: each call of the static method {@code
+ * computeHash} creates its own instance.
  */
 public final class NestedHash {
   private final boolean usesMurmur;

@@ -16,11 +16,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A fast 64-bit hash for joins, aggregations and the partitioning of rows among tasks. It is
- * independent of Hive's hashes. Equal values of one type have equal hashes on every machine and in
- * every vector encoding. All NULLs have the same hash, 0.0 has the same hash as −0.0, and all NaNs
- * have the same hash. The hash is never stored, so it may change between versions. Stateless and
- * thread-safe.
+ * Computes a fast 64-bit hash for joins, aggregations and the partitioning of rows among tasks.
+ * This hash is independent of Hive's hashes. Equal values of one type have equal hashes on every
+ * machine and in every vector encoding. All NULLs have the same hash, 0.0 has the same hash as
+ * −0.0, and all NaNs have the same hash. The hash is never stored, so it may change between
+ * versions. Stateless and thread-safe.
  */
 public final class ValueHash {
   private static final VarHandle BYTES_AS_LONGS =
@@ -76,8 +76,8 @@ public final class ValueHash {
    *
    * @param seed selects one of many independent hash functions. An exchange (shuffle) assigns rows
    *     to tasks by their hash, so each task receives only a subset of all hash values. The task's
-   *     own hash tables therefore use another seed. With the same seed, the rows would crowd into
-   *     one part of each table.
+   *     own hash tables therefore use another seed. With the same seed, the rows would use only a
+   *     part of the slots of each hash table.
    * @param out receives one hash per row
    */
   public static void hash(Vector[] columns, int size, long seed, long[] out) {

@@ -41,7 +41,7 @@ public final class ConstantFolder {
   private static final int MAX_NESTED_LITERAL_BYTES = 1 << 20;
 
   /**
-   * Results up to this size in bytes are always folded. They do not count towards {@link
+   * Results up to this size in bytes are always folded. Such results do not count towards {@link
    * #MAX_TOTAL_LITERAL_BYTES}.
    */
   private static final int MAX_ALWAYS_FOLDED_BYTES = 1 << 10;
@@ -51,8 +51,8 @@ public final class ConstantFolder {
 
   /**
    * The context that is passed to the interpreter when folding is not for one specific query (see
-   * {@link #forAllQueries()}). Its time, time zone and user are arbitrary, because expressions that
-   * read them are not folded in that case.
+   * {@link #forAllQueries()}). The time, time zone and user in this context are arbitrary, because
+   * expressions that read these values are not folded in that case.
    */
   private static final EvaluationContext PLACEHOLDER_CONTEXT =
       new EvaluationContext(
@@ -92,7 +92,7 @@ public final class ConstantFolder {
     return validOnlyForThisQuery;
   }
 
-  /** Folds an expression as {@link #forAllQueries()} does. */
+  /** Folds the constants of an expression with a new instance from {@link #forAllQueries()}. */
   public static Expression fold(Expression expression) {
     return forAllQueries().apply(expression);
   }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates one expression over batches of rows. Each node of the expression is computed for the
- * whole batch before its parent. Keeps state between batches, such as compiled patterns and random
- * generators. Use one instance per expression, task and thread.
+ * whole batch before its parent. An instance keeps state between batches, such as compiled patterns
+ * and random generators. Use one instance per expression, task and thread.
  */
 public final class Interpreter {
   /** The value that represents true in a BOOLEAN vector; false is 0. */
@@ -62,7 +62,10 @@ public final class Interpreter {
     this.context = context;
   }
 
-  /** Evaluates an expression once. Intended for tests and constants. */
+  /**
+   * Evaluates an expression for a single batch, without keeping state. This method is intended for
+   * tests and for constant expressions.
+   */
   public static Vector evaluate(
       Expression expression, VectorBatch batch, EvaluationContext context) {
     return new Interpreter(expression, context).evaluate(batch);

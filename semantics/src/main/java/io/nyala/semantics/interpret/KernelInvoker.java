@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the static method that implements a function or cast (a {@link Kernel}) by reflection, once
- * for each row of the argument vectors. Keeps the method's state object, such as a compiled
- * pattern, between batches. Not thread-safe.
+ * for each row of the argument vectors. The invoker keeps the method's state object, such as a
+ * compiled pattern, between batches. Not thread-safe.
  */
 final class KernelInvoker {
   private final Kernel kernel;

@@ -1,8 +1,8 @@
 /**
- * The interpreter of expressions. It is kept simple, because tests use it as the reference for the
- * results of compiled expressions. It is also used for constant folding. Optimizations for speed
- * belong in {@code io.nyala.semantics.compile}. Read first: {@link
- * io.nyala.semantics.interpret.Interpreter}.
+ * Contains the interpreter of expressions. The interpreter is kept simple, because tests use it as
+ * the reference for the results of compiled expressions. Constant folding also uses the
+ * interpreter. Optimizations for speed belong in {@code io.nyala.semantics.compile}. Read first:
+ * {@link io.nyala.semantics.interpret.Interpreter}.
  */
 @NullMarked
 package io.nyala.semantics.interpret;

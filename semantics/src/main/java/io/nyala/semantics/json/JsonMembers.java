@@ -4,7 +4,10 @@ import io.nyala.semantics.json.JsonReader.MalformedJsonException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a JSON object, parsed once so that several keys can be looked up. Immutable. */
+/**
+ * Holds the members of a JSON object, which is parsed once so that several keys can be looked up.
+ * Immutable.
+ */
 public final class JsonMembers {
   private static final JsonMembers EMPTY = new JsonMembers(Map.of());
 

@@ -9,10 +9,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subset of JSONPath that Hive supports. {@code $} is the root. {@code .key} selects a member
- * of an object. The member's name consists of letters, digits, underscores, hyphens, colons and
- * spaces. Applied to an array, {@code .key} selects that member of each element. {@code [n]}
- * selects element n of an array, counted from 0. {@code [*]} selects all elements. Immutable.
+ * Parses and evaluates a path in the subset of JSONPath that Hive supports. {@code $} is the root.
+ * {@code .key} selects a member of an object. The member's name consists of letters, digits,
+ * underscores, hyphens, colons and spaces. Applied to an array, {@code .key} selects that member of
+ * each element. {@code [n]} selects element n of an array, counted from 0. {@code [*]} selects all
+ * elements. Immutable.
  */
 public final class JsonPath {
   private static final Pattern KEY_PATTERN = Pattern.compile("^([a-zA-Z0-9_\\-:\\s]+).*");

@@ -157,7 +157,7 @@ final class JsonReader {
 
   /**
    * Reads a comma or {@code end}, the closing bracket of the current object or array. Returns true
-   * if it read the closing bracket.
+   * if the character was the closing bracket.
    */
   private boolean readCommaOrEnd(char end) throws MalformedJsonException {
     char c = skipWhitespaceAndPeek();

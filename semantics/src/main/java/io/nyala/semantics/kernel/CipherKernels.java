@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements Hive's SQL functions aes_encrypt and aes_decrypt, which are compatible with the MySQL
- * functions of the same names. They use ECB mode with PKCS5 padding. ECB is weak, because equal
- * blocks of plaintext give equal blocks of ciphertext. Use the functions only for compatibility
- * with data that is already encrypted this way.
+ * functions of the same names. Both functions use ECB mode with PKCS5 padding. ECB is weak, because
+ * equal blocks of plaintext give equal blocks of ciphertext. Use the functions only for
+ * compatibility with data that is already encrypted this way.
  */
 public final class CipherKernels {
   private CipherKernels() {}

@@ -13,8 +13,8 @@ import java.util.List;
 /**
  * Implements decimal arithmetic on unscaled values: 1.23 with scale 2 is passed as 123. The
  * parameters {@code precision} and {@code scale} describe the result type. Results are rounded half
- * away from zero to the result's scale. The result is NULL if it needs more than {@code precision}
- * digits.
+ * away from zero to the result's scale. A result is NULL if the value needs more than {@code
+ * precision} digits.
  *
  * <p>Values of up to 18 digits are computed with {@code long}, and larger values with {@link
  * Int128}. If an intermediate value needs more than 128 bits, BigDecimal is used. Only the

@@ -99,8 +99,8 @@ public final class DocumentKernels {
   /**
    * Returns the numeric result of an XPath expression as an integer of {@code bitWidth} bits. The
    * number is converted as by a Java cast: the fraction is dropped, and NaN becomes 0. For 64 bits,
-   * the value is clamped to the range of long. For fewer bits, it is clamped to the range of int,
-   * and then only the low {@code bitWidth} bits are kept.
+   * the value is clamped to the range of long. For fewer bits, the value is clamped to the range of
+   * int, and then only the low {@code bitWidth} bits are kept.
    */
   public static long xpathInteger(
       ByteRange document,

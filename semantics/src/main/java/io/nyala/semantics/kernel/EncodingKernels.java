@@ -39,8 +39,9 @@ public final class EncodingKernels {
   }
 
   /**
-   * Computes SHA-224, SHA-256, SHA-384 or SHA-512, as {@code bits} selects. The value 0 selects
-   * SHA-256, and 1 selects SHA-1. The result is NULL for any other value of {@code bits}.
+   * Computes SHA-224, SHA-256, SHA-384 or SHA-512, depending on {@code bits}. If {@code bits} is 0,
+   * SHA-256 is computed, and if it is 1, SHA-1 is computed. The result is NULL for any other value
+   * of {@code bits}.
    */
   public static void sha2(
       ByteRange bytes, long bits, MessageDigests digests, BytesBuilder result, NullFlag nullFlag) {

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that format values by a pattern: format_number and printf. */
+/** Implements the SQL functions format_number and printf, which format values by a pattern. */
 public final class FormatKernels {
   /**
    * Limit for the second argument of format_number. That argument is either a number of decimal

@@ -19,7 +19,7 @@ public final class IcebergKernels {
 
   private IcebergKernels() {}
 
-  /** Holds the bytes of a decimal while it is hashed. */
+  /** Provides a reusable buffer for the bytes of the decimal that is being hashed. */
   public static final class DecimalBytes {
     private final byte[] bytes = new byte[2 * Long.BYTES];
   }
@@ -34,14 +34,17 @@ public final class IcebergKernels {
     return bucketOfHash(Murmur3.standardHash(value.data, value.start, value.length), bucketCount);
   }
 
-  /** Returns the bucket of a timestamp. Hashes its number of microseconds since 1970. */
+  /**
+   * Returns the bucket of a timestamp. The hash is computed over the number of microseconds since
+   * 1970.
+   */
   public static long bucket(TimestampHolder value, long bucketCount) {
     return bucket(value.seconds * 1_000_000 + value.nanos / 1_000, bucketCount);
   }
 
   /**
-   * Returns the bucket of a decimal. Hashes its unscaled value, written in two's complement with as
-   * few bytes as possible.
+   * Returns the bucket of a decimal. The hash is computed over the unscaled value, written in two's
+   * complement with as few bytes as possible.
    */
   public static long bucketOfDecimal(Int128 value, long bucketCount, DecimalBytes scratch) {
     byte[] bytes = scratch.bytes;

@@ -7,12 +7,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches strings against a LIKE pattern. Recompiles only when a call passes a different pattern.
- * {@code %} matches any number of characters and {@code _} any single character. A backslash
- * escapes a following {@code %} or {@code _}; any other backslash is an ordinary character. The
- * pieces of text between the {@code %} wildcards are called parts. A pattern without {@code _} is
- * matched by searching for its parts in order. Not thread-safe; each occurrence of a function in an
- * expression has its own instance.
+ * Matches strings against a LIKE pattern. The pattern is compiled again only when a call passes a
+ * different pattern. {@code %} matches any number of characters and {@code _} any single character.
+ * A backslash escapes a following {@code %} or {@code _}; any other backslash is an ordinary
+ * character. The pieces of text between the {@code %} wildcards are called parts. A pattern without
+ * {@code _} is matched by searching for its parts in order. Not thread-safe; each occurrence of a
+ * function in an expression has its own instance.
  */
 public final class LikePattern {
   private static final int PERCENT_WILDCARD = -1;
@@ -101,7 +101,8 @@ public final class LikePattern {
   }
 
   /**
-   * Makes long matches stop when the query of {@code context} is cancelled. Returns this pattern.
+   * Sets the cancellation token, so that a long-running match stops when the query of {@code
+   * context} is cancelled. Returns this pattern.
    */
   LikePattern cancellableBy(EvaluationContext context) {
     cancellation = context.cancellation();

@@ -136,7 +136,7 @@ public final class MaskKernels {
     maskRange(text, 0, to, upper, lower, digit, other, result);
   }
 
-  /** Appends the SHA-256 digest in hexadecimal digits. */
+  /** Implements mask_hash: appends the SHA-256 digest of the text in hexadecimal digits. */
   public static void maskHash(ByteRange text, MessageDigests digests, BytesBuilder result) {
     digests.appendDigestAsHex("SHA-256", text, result);
   }
@@ -152,8 +152,8 @@ public final class MaskKernels {
   /**
    * Returns the digit that replaces each masked digit of an integer. The result is {@code
    * integerDigit} if that is a single digit, and 1 otherwise. For strings, an empty or negative
-   * argument in the SQL call means "keep unchanged". For integers it does not: as in Hive, such an
-   * argument gives the digit 1.
+   * argument in the SQL call means "keep unchanged". For integers, such an argument selects the
+   * digit 1 instead, as in Hive.
    */
   private static int replacementDigit(ByteRange integerDigit) {
     int digit = integerDigit.length == 1 ? Character.digit(integerDigit.at(0), 10) : -1;

@@ -9,10 +9,10 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 
 /**
- * Implements the mathematical SQL functions. As in Hive, some of them return NULL instead of NaN
- * for an argument outside their domain, such as {@code sqrt(-1)}. Each method is named after its
- * SQL function. Some names end in the argument type: {@code Integer}, {@code Decimal}, or {@code
- * Single} for FLOAT (single precision).
+ * Implements the mathematical SQL functions. As in Hive, some of these functions return NULL
+ * instead of NaN for an argument outside their domain, such as {@code sqrt(-1)}. Each method is
+ * named after its SQL function. Some names end in the argument type: {@code Integer}, {@code
+ * Decimal}, or {@code Single} for FLOAT (single precision).
  *
  * <p>The parameter {@code bitWidth} is the size in bits of an integer's SQL type. Decimals are
  * passed as unscaled values: 1.23 with scale 2 is passed as 123.

@@ -11,7 +11,9 @@ import java.util.UUID;
 public final class MiscKernels {
   private MiscKernels() {}
 
-  /** Returns SQL NULL if the condition is true. Throws an error if it is false or NULL. */
+  /**
+   * Returns SQL NULL if the condition is true. Throws an error if the condition is false or NULL.
+   */
   @NullAware
   public static long assertTrue(boolean condition, boolean isNull, NullFlag nullFlag) {
     if (isNull || !condition) {

@@ -12,8 +12,8 @@ public final class NumberKernels {
   private NumberKernels() {}
 
   /**
-   * Returns the low {@code bitWidth} bits of a value, sign-extended. This is how integers wrap
-   * around on overflow in Hive.
+   * Returns the low {@code bitWidth} bits of a value, sign-extended. The result equals the value to
+   * which Hive's integers wrap around on overflow.
    */
   public static long wrapToBits(long value, int bitWidth) {
     int shift = 64 - bitWidth;

@@ -21,8 +21,8 @@ public final class PatternKernels {
   }
 
   /**
-   * The compiled patterns of one call of the SQL function likeall or likeany, indexed by argument
-   * position. Not thread-safe.
+   * Holds the compiled patterns of one call of the SQL function likeall or likeany, indexed by
+   * argument position. Not thread-safe.
    */
   public static final class LikePatternList {
     private final List<LikePattern> patterns = new ArrayList<>();

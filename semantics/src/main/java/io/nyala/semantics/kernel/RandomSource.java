@@ -4,8 +4,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The random generator for one occurrence of rand() in an expression. The first call of {@link
- * #next} seeds the generator; later calls ignore their seed argument.
+ * Generates the random numbers for one occurrence of rand() in an expression. The first call of
+ * {@link #next} seeds the generator; later calls ignore their seed argument.
  */
 public final class RandomSource {
   private @Nullable Random random;

@@ -71,8 +71,9 @@ public final class StringKernels {
   }
 
   /**
-   * Returns a part of a text. Position 0 is treated as position 1, and a negative position counts
-   * from the end. A position outside the text gives an empty text.
+   * Returns up to {@code length} characters of a text, starting at {@code position}. Position 0 is
+   * treated as position 1, and a negative position counts from the end. A position outside the text
+   * gives an empty text.
    */
   public static void substr(ByteRange text, long position, long length, ByteRange result) {
     if (length <= 0) {
@@ -301,8 +302,8 @@ public final class StringKernels {
    * Returns the position of the n-th occurrence of {@code part} in {@code text}; 0 if there is
    * none. If {@code position} is 1 or more, the search starts at that character and goes forwards.
    * If {@code position} is 0 or negative, the search goes backwards. The backward search starts
-   * after the last character if {@code position} is 0, at the last character if it is -1, and so
-   * on. Occurrences may overlap.
+   * after the last character if {@code position} is 0, at the last character if {@code position} is
+   * -1, and so on. Occurrences may overlap.
    */
   public static long instr(
       ByteRange text, ByteRange part, long position, long n, EvaluationContext context) {
@@ -534,7 +535,7 @@ public final class StringKernels {
   }
 
   /**
-   * Returns a part of the text. If {@code count} is n, the result is the text before the n-th
+   * Implements substring_index. If {@code count} is n, the result is the text before the n-th
    * separator. If {@code count} is -n, the result is the text after the n-th separator from the
    * end.
    */

@@ -123,7 +123,7 @@ public final class TextSplitKernels {
                 ErrorCode.BATCH_TOO_LARGE,
                 "Cannot evaluate str_to_map: the text has more than "
                     + MAX_MAP_ENTRIES
-                    + " entries. Split it into smaller texts first");
+                    + " entries. Split the text into smaller texts first");
           }
           parts.add(part);
         });

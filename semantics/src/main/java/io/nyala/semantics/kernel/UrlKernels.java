@@ -7,7 +7,10 @@ import java.net.MalformedURLException;
 import java.net.URL;
 import org.jspecify.annotations.Nullable;
 
-/** Functions that return parts of URLs. They parse the text only and never access the network. */
+/**
+ * Implements the SQL functions that return parts of URLs. These functions only parse the text and
+ * never access the network.
+ */
 public final class UrlKernels {
   private UrlKernels() {}
 

@@ -3,13 +3,13 @@ package io.nyala.semantics.kernel;
 import io.nyala.semantics.value.ByteRange;
 
 /**
- * Operations on characters (code points) in UTF-8 bytes. Malformed bytes do not cause errors: every
- * byte that is not a continuation byte starts a character.
+ * Counts, skips and searches characters (code points) in UTF-8 bytes. Malformed bytes do not cause
+ * errors: every byte that is not a continuation byte starts a character.
  */
 public final class Utf8 {
   /**
    * The result of a search that finds nothing. The value lies in the middle of the negative range,
-   * so it stays negative when a caller subtracts a start offset from it.
+   * so the result stays negative when a caller subtracts a start offset.
    */
   private static final int NOT_FOUND = Integer.MIN_VALUE / 2;
 
@@ -125,8 +125,8 @@ public final class Utf8 {
 
   /**
    * Searches with the Knuth-Morris-Pratt algorithm, which compares no byte of the text more than
-   * twice. This is faster than the naive search for repetitive input, such as a search for "aaaaab"
-   * in "aaaaaaaaa".
+   * twice. The algorithm is faster than the naive search for repetitive input, such as a search for
+   * "aaaaab" in "aaaaaaaaa".
    */
   private static int indexOfWithKmp(
       byte[] data, int from, int end, byte[] part, int partStart, int partLength) {

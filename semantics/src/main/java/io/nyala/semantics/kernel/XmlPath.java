@@ -39,9 +39,9 @@ import org.xml.sax.SAXParseException;
  * cannot define entities to expand. The compiled path is reused as long as the calls pass the same
  * path. Not thread-safe; each occurrence of a function in an expression has its own instance.
  *
- * <p>The JDK's XPath evaluator cannot be interrupted, but a cancelled query must stop. A path that
- * is expensive to evaluate is therefore rewritten so that it checks for cancellation. Cheap paths
- * run unchanged. The inserted checks are called guards, see {@link #GUARD_PREDICATE}.
+ * <p>The JDK's XPath evaluator cannot be interrupted, but a cancelled query must stop. An expensive
+ * path is therefore rewritten to include checks for cancellation. Cheap paths run unchanged. The
+ * inserted checks are called guards, see {@link #GUARD_PREDICATE}.
  */
 public final class XmlPath {
   private static final ErrorHandler THROWING_ERROR_HANDLER =
@@ -62,7 +62,7 @@ public final class XmlPath {
 
   /**
    * Maximum number of tags and attributes of a document. The limit bounds memory, because parsing
-   * creates several Java objects for each of them.
+   * creates several Java objects for each tag and attribute.
    */
   private static final int MAX_NODES = BytesBuilder.LIMIT >> 6;
 
@@ -86,15 +86,18 @@ public final class XmlPath {
    */
   private static final long MAX_TOTAL_ELEMENT_TEXT_LENGTH = 500_000_000L;
 
-  /** Maximum length of a path in bytes. It is limited because compilation cannot be interrupted. */
+  /**
+   * Maximum length of a path in bytes. The length is limited because compilation cannot be
+   * interrupted.
+   */
   private static final int MAX_PATH_LENGTH = 16_384;
 
   /** Number of characters that the parser reads between two checks for cancellation. */
   private static final int CANCELLATION_CHECK_INTERVAL = 1 << 20;
 
   /**
-   * Matches calls of the XSLT function system-property. They are rejected, because the JDK would
-   * return the system properties of this process.
+   * Matches calls of the XSLT function system-property. Such calls are rejected, because the JDK
+   * would return the system properties of this process.
    */
   private static final Pattern SYSTEM_PROPERTY = Pattern.compile("system-property\\s*+\\(");
 
@@ -113,8 +116,8 @@ public final class XmlPath {
   private static final int MAX_UNGUARDED_INDEX_NODES = 100_000;
 
   /**
-   * An XPath expression that visits every node of the document and selects none. It checks for
-   * cancellation at each node.
+   * An XPath expression that visits every node of the document and selects none. The expression
+   * checks for cancellation at each node.
    */
   private static final String VISIT_ALL_NODES = "/descendant::node()[not($running)]";
 
@@ -142,7 +145,7 @@ public final class XmlPath {
   /** The current path, compiled without changes; null until a path has been compiled. */
   private @Nullable XPathExpression unguardedExpression;
 
-  /** The current path, compiled with guards; null until a document needs them. */
+  /** The current path, compiled with guards; null until a document needs the guards. */
   private @Nullable XPathExpression guardedExpression;
 
   /**
@@ -294,11 +297,11 @@ public final class XmlPath {
 
   /**
    * Returns an expression that has the same result as the path, but first visits all nodes with
-   * checks for cancellation. The JDK's evaluator adds each node to an internal index when it first
-   * passes that node. For a large document, this indexing takes most of the time. The cancellation
-   * checks inside the path ({@link #GUARD_PREDICATE}) cannot interrupt the indexing, because they
-   * run only for the nodes that the path selects. Visiting all nodes first moves the indexing to a
-   * step that can be interrupted.
+   * checks for cancellation. The JDK's evaluator adds each node to an internal index when the
+   * evaluator first passes that node. For a large document, this indexing takes most of the time.
+   * The cancellation checks inside the path ({@link #GUARD_PREDICATE}) cannot interrupt the
+   * indexing, because they run only for the nodes that the path selects. Visiting all nodes first
+   * moves the indexing to a step that can be interrupted.
    *
    * @param fallback the expression to return if the new, longer expression exceeds the JDK's size
    *     limits

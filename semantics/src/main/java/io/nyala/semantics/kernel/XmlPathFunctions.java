@@ -17,9 +17,9 @@ import org.w3c.dom.NodeList;
 import org.w3c.dom.Text;
 
 /**
- * XPath extension functions that check for cancellation while they run. {@link XmlPathRewriter}
- * uses them to replace slow operations of the JDK: comparisons of node sets (XPath 1.0, section
- * 3.4) and string searches (section 4.2).
+ * Provides XPath extension functions that check for cancellation while they run. {@link
+ * XmlPathRewriter} uses these functions to replace slow operations of the JDK: comparisons of node
+ * sets (XPath 1.0, section 3.4) and string searches (section 4.2).
  */
 final class XmlPathFunctions implements XPathFunctionResolver {
   /**

@@ -224,8 +224,8 @@ final class XmlPathRewriter {
   }
 
   /**
-   * Wraps a string operand in {@code number()} if it is compared with a node set. The JDK would
-   * otherwise repeat the conversion for each node.
+   * Wraps a string operand in {@code number()} if the operand is compared with a node set. The JDK
+   * would otherwise repeat the conversion for each node.
    */
   private String wrapInNumberIfComparedWithNodes(Operand operand, Operand other) {
     boolean isShort =

@@ -66,7 +66,8 @@ public final class AccessKernels {
   }
 
   /**
-   * Expands one value per dictionary entry to one value per row.
+   * Converts a column that has one value for each dictionary entry to a column that has one value
+   * for each row.
    *
    * @param view a column that maps each row to an entry of an underlying flat vector, by dictionary
    *     or constant encoding

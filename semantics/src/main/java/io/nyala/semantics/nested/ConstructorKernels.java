@@ -15,8 +15,8 @@ public final class ConstructorKernels {
   private ConstructorKernels() {}
 
   /**
-   * Returns whether all arguments are constant. The array or map is then built once, and all rows
-   * share it.
+   * Returns whether all arguments are constant. If so, the caller builds the array or map once, and
+   * all rows share that value.
    */
   private static boolean hasOnlyConstantArguments(ColumnCall call) {
     return call.arguments().stream().allMatch(ConstantVector.class::isInstance);
@@ -61,6 +61,7 @@ public final class ConstructorKernels {
     return repeatForAllRows(call, result.build());
   }
 
+  /** Returns whether an earlier key argument has the same value in this row. */
   private static boolean isDuplicateKey(VectorView[] views, int row, int keyIndex) {
     for (int earlierKeyIndex = 0; earlierKeyIndex < keyIndex; earlierKeyIndex += 2) {
       if (NestedOrder.isNotDistinct(views[earlierKeyIndex], row, views[keyIndex], row)) {

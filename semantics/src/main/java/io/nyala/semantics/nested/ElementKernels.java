@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Functions over the elements of arrays and the entries of maps. */
+/** Implements the SQL functions that work on the elements of arrays and the entries of maps. */
 public final class ElementKernels {
   private ElementKernels() {}
 
@@ -52,6 +52,7 @@ public final class ElementKernels {
     return new LongVector(found.length, nulls, found);
   }
 
+  /** Returns the array without duplicate elements. */
   public static Vector distinct(ColumnCall call) {
     VectorView arrays = call.view(0);
     FlatVectorBuilder result = call.newResultBuilder();
@@ -387,6 +388,7 @@ public final class ElementKernels {
     return keysOrValues(call, 1);
   }
 
+  /** Returns the keys of each map as an array if {@code child} is 0, or the values if it is 1. */
   private static Vector keysOrValues(ColumnCall call, int child) {
     VectorView view = call.view(0);
     FlatVector maps = view.flat();

@@ -6,9 +6,9 @@ import io.nyala.semantics.vector.VectorView;
 import java.util.Arrays;
 
 /**
- * A hash set of column values. The values may come from several columns, which must all have the
- * same type. The set can contain NULL. The set does not copy a value; it stores only the column and
- * the position of the value.
+ * A hash set of values that are stored in columns, such as the elements of arrays. The values may
+ * come from several columns, which must all have the same type. The set can contain NULL. The set
+ * does not copy a value; it stores only the column and the position of the value.
  */
 public final class ElementSet {
   private VectorView[] columnsOfValues = new VectorView[8];

@@ -8,12 +8,12 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's regular expression, compiled for Java's backtracking matcher so that every match can be
- * stopped. The input text is wrapped in a {@link GuardedText}, which can stop the match whenever
- * the matcher reads a character. Some expressions can make the matcher run for a long time without
- * reading a character. {@link CheckpointWriter} adds checkpoints to these expressions. A checkpoint
- * is a lookahead that always succeeds but gives GuardedText a chance to stop the match. All other
- * expressions run without checkpoints. Not thread-safe.
+ * A user's regular expression, compiled for Java's backtracking matcher in a way that allows a
+ * running match to be aborted. The input text is wrapped in a {@link GuardedText}, which can stop
+ * the match whenever the matcher reads a character. Some expressions can make the matcher run for a
+ * long time without reading a character. {@link CheckpointWriter} adds checkpoints to these
+ * expressions. A checkpoint is a lookahead that always succeeds but gives GuardedText a chance to
+ * stop the match. All other expressions run without checkpoints. Not thread-safe.
  */
 final class BacktrackingPattern {
   /** Expressions up to this length compile in a fraction of a second, whatever they contain. */
@@ -80,7 +80,7 @@ final class BacktrackingPattern {
    */
   private final long maxTextLengthWithoutCheckpoints;
 
-  /** Null until the first text needs checkpoints. */
+  /** The expression compiled with checkpoints; null until a text needs them. */
   private @Nullable Pattern patternWithCheckpoints;
 
   /**

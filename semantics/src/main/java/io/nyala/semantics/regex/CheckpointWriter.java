@@ -27,7 +27,7 @@ final class CheckpointWriter {
    */
   private static final String CHECKPOINT = "(?!\\z0)";
 
-  /** Returned instead of a character at the end of the expression. */
+  /** The value that the methods which read a character return at the end of the expression. */
   private static final int END_OF_EXPRESSION = -1;
 
   /**
@@ -88,6 +88,7 @@ final class CheckpointWriter {
   /** Receives the rewritten expression; null if the work is only estimated. */
   private final @Nullable StringBuilder rewrittenExpression;
 
+  /** Index of the next character to read in {@link #source}. */
   private int position;
 
   /**
@@ -100,7 +101,10 @@ final class CheckpointWriter {
 
   private int maxDepth;
   private int lookbehindCount;
+
+  /** Number of capturing groups that have been opened so far. */
   private int groupCount;
+
   private boolean hasTopLevelAlternation;
 
   /** Whether the flag {@code x} is on, which allows blanks and comments in the expression. */

@@ -39,7 +39,7 @@ final class GuardedText implements CharSequence {
   private long checkpointsPassed;
 
   /**
-   * Wraps a text for one run of a matcher.
+   * Wraps the input text for one run of a matcher. The step counters are never reset.
    *
    * @param maxSteps maximum number of calls of {@link #charAt}. The same limit applies separately
    *     to the calls of {@link #length}. The limit is tested only at intervals, so a match may take

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     different rules for when such a repetition stops.
  * @param hasSameGroupsAsJava whether capturing groups start and end at the same positions as in
  *     Java. This is false if {@code hasSameMatchBoundsAsJava} is false, or if the expression
- *     contains a repeated capturing group, a word boundary, or an end anchor that does not end the
- *     whole expression.
+ *     contains a repeated capturing group, a word boundary, or an end-of-text anchor anywhere other
+ *     than at the end of the whole expression.
  */
 record LinearPattern(
     Pattern pattern,

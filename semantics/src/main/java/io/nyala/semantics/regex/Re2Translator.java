@@ -171,8 +171,9 @@ final class Re2Translator {
   }
 
   /**
-   * Reads a number in braces. The number is capped at {@link #MAX_ATOMS} to prevent overflow; an
-   * expression with so many repetitions is too large to translate anyway.
+   * Reads the minimum or maximum count of a quantifier in braces. The number is capped at {@link
+   * #MAX_ATOMS} to prevent overflow; an expression with so many repetitions is too large to
+   * translate anyway.
    */
   private int readCount() {
     int count = 0;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The compiled expression is reused as long as the calls pass the same pattern. Not thread-safe.
- * Each occurrence of a function in an expression has its own instance.
+ * Each call site of a SQL function has its own instance.
  */
 public final class RegularExpression {
   /**
@@ -49,13 +49,13 @@ public final class RegularExpression {
 
   /**
    * The expression translated to RE2. The translation is made only after a match has exceeded the
-   * step limit of the first attempt. Null before that, or if RE2 cannot be used.
+   * step limit of the first attempt. The field is null until then, and if RE2 cannot be used.
    */
   private @Nullable LinearPattern linearTranslation;
 
   /**
    * Whether the first attempt has exceeded its step limit or overflowed the stack for the current
-   * pattern. If so, later values skip that attempt.
+   * pattern. If so, that attempt is skipped for all later texts.
    */
   private boolean firstAttemptExceededLimit;
 

@@ -63,7 +63,7 @@ public interface TextMatches {
     return result.toString();
   }
 
-  /** Matches that Java's backtracking algorithm finds. */
+  /** Iterates over the matches with Java's backtracking matcher. */
   record Backtracking(java.util.regex.Matcher matcher) implements TextMatches {
     @Override
     public boolean find() {
@@ -106,7 +106,9 @@ public interface TextMatches {
     }
   }
 
-  /** Matches that the regular expression library RE2/J finds in linear time. */
+  /**
+   * Iterates over the matches with the regular expression library RE2/J, which runs in linear time.
+   */
   record Linear(LinearPattern pattern, com.google.re2j.Matcher matcher) implements TextMatches {
     /**
      * Thrown if the caller requests a position, group or replacement for which RE2/J's result may

@@ -2,7 +2,7 @@ package io.nyala.semantics.text;
 
 /**
  * Date arithmetic in the proleptic Gregorian calendar. A date is an epoch day: the number of days
- * since 1970-01-01. Does not allocate.
+ * since 1970-01-01. The methods do not allocate memory.
  */
 public final class CivilCalendar {
   public static final long SECONDS_PER_DAY = 86_400;
@@ -19,7 +19,10 @@ public final class CivilCalendar {
    */
   private static final long DAYS_FROM_MARCH_0000_TO_EPOCH = 719_468;
 
-  /** The calendar repeats every 400 years. This class calls such a period an era. */
+  /**
+   * Number of days after which the calendar repeats. This class calls such a period of 400 years an
+   * era.
+   */
   private static final int DAYS_PER_400_YEARS = 146_097;
 
   private CivilCalendar() {}

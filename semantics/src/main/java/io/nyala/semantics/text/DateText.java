@@ -6,8 +6,8 @@ import io.nyala.semantics.value.NullFlag;
 import io.nyala.semantics.value.TimestampHolder;
 
 /**
- * Prints dates, timestamps and intervals, and parses intervals, as Hive 4 does. {@link
- * TimestampText} parses dates and timestamps.
+ * Formats dates, timestamps and intervals as text, and parses intervals from text, as Hive 4 does.
+ * {@link TimestampText} parses dates and timestamps.
  */
 public final class DateText {
   /** Maximum number of digits in one field of an interval. 18 digits always fit into a long. */
@@ -26,7 +26,7 @@ public final class DateText {
     long months = cursor.accept('-') ? cursor.readNumber(MAX_DIGITS) : -1;
     nullFlag.isNull =
         years < 0 || years > Integer.MAX_VALUE || months < 0 || months > 11 || !cursor.atEnd();
-    int total = (int) (years * 12 + months); // Overflows silently, as in Hive.
+    int total = (int) (years * 12 + months); // The cast may overflow, as in Hive.
     return negative ? -total : total;
   }
 

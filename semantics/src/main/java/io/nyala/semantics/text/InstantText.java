@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Parses and prints instants as Hive 4 does for TIMESTAMP WITH LOCAL TIME ZONE: {@code yyyy-MM-dd
  * HH:mm:ss.f zone}. Parsing is stricter than for TIMESTAMP. Every field must have its full number
  * of digits, for example 01 instead of 1. The text after the time must be a zone or an offset such
- * as {@code +02:00}. The time of day and the zone are both optional. Not thread-safe; each
- * occurrence of a function in an expression has its own instance.
+ * as {@code +02:00}. The time of day and the zone are both optional. Not thread-safe; each call
+ * site of a SQL function has its own instance.
  */
 public final class InstantText {
   private static final DateTimeFormatter ZONE_PARSER =
@@ -42,6 +42,8 @@ public final class InstantText {
 
   private final ByteRange zoneText = new ByteRange();
   private final ByteRange lastZoneText = new ByteRange();
+
+  /** Whether {@link #lastZoneText}, the most recently parsed zone, names a valid zone. */
   private boolean lastZoneIsValid;
 
   /** Appends an instant as local time in a zone, followed by the name of the zone. */

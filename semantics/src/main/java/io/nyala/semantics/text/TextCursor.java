@@ -105,6 +105,7 @@ public final class TextCursor {
     return position < end ? data[position] : -1;
   }
 
+  /** Consumes the next character if it is the expected one, and returns whether it was. */
   boolean accept(char expected) {
     if (peek() == expected) {
       position++;
@@ -130,8 +131,8 @@ public final class TextCursor {
   }
 
   /**
-   * Reads a number of at most {@code maxDigits} digits; further digits may follow. Returns −1 if
-   * there is no digit.
+   * Reads up to {@code maxDigits} digits as a number, and leaves any further digits unread. Returns
+   * −1 if there is no digit.
    */
   long readNumberPrefix(int maxDigits) {
     long value = 0;

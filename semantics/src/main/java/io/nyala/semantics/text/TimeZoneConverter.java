@@ -10,11 +10,11 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 
 /**
- * Converts between instants and local times of a time zone. Both are given in seconds since
- * 1970-01-01 00:00:00: instants in UTC, and local times on the zone's clock. A zone's UTC offset is
- * constant during a period, such as one summer with daylight saving time. This class caches the
- * most recently used period and its offset, because most values of a column lie in the same period.
- * Not thread-safe.
+ * Converts between instants and local times of a time zone. An instant is given in seconds since
+ * 1970-01-01 00:00:00 UTC. A local time is given in seconds since 1970-01-01 00:00:00 on the zone's
+ * clock. A zone's UTC offset is constant during a period, such as one summer with daylight saving
+ * time. This class caches the most recently used period and its offset, because most values of a
+ * column lie in the same period. Not thread-safe.
  */
 public final class TimeZoneConverter {
   /**
@@ -40,6 +40,7 @@ public final class TimeZoneConverter {
    */
   private long unambiguousFrom;
 
+  /** The zone's offset from UTC during the cached period. */
   private long offsetSeconds;
 
   /** Creates a converter for UTC. {@link #setZone} sets another zone. */

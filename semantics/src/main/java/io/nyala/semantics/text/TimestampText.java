@@ -20,7 +20,7 @@ import io.nyala.semantics.value.TimestampHolder;
  *       PrimitiveObjectInspectorUtils.getTimestampFromString}.
  * </ul>
  *
- * <p>Not thread-safe; each occurrence of a function in an expression has its own instance.
+ * <p>Not thread-safe; each call site of a SQL function has its own instance.
  */
 public final class TimestampText {
   private static final int DATE_LENGTH = "yyyy-MM-dd".length();
@@ -105,7 +105,8 @@ public final class TimestampText {
   }
 
   /**
-   * Reads a date y-M-d as days since 1970. Returns {@code Long.MIN_VALUE} if there is no such date.
+   * Reads a date of the form {@code y-M-d} and returns it as days since 1970. Returns {@code
+   * Long.MIN_VALUE} if there is no such date.
    */
   private long readDate(int maxYearDigits) {
     boolean negative = cursor.accept('-');

@@ -10,8 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hive's rules for implicit conversions and common types. All methods are pure functions. An empty
- * result means that neither Hive nor Nyala can combine the types.
+ * Implements Hive's rules for implicit conversions, and for finding the common type to which values
+ * of different types are converted. All methods are pure functions. An empty result means that
+ * neither Hive nor Nyala can combine the types.
  */
 public final class TypeCoercion {
   private TypeCoercion() {}
@@ -270,8 +271,8 @@ public final class TypeCoercion {
   /**
    * Returns whether CAST supports the pair of types. Casts between numbers and DATE or TIMESTAMP
    * are refused, as in Hive with {@code hive.strict.timestamp.conversion} on. Only the types matter
-   * here; if the types are castable but a particular value is not, that value becomes NULL at run
-   * time.
+   * here; if CAST supports the types but cannot convert a particular value, that value becomes NULL
+   * at run time.
    */
   public static boolean isCastable(DataType from, DataType to) {
     if (from.equals(to) || from.kind() == TypeKind.VOID) {

@@ -1,6 +1,6 @@
 /**
- * Rules about types: common types, implicit conversions, and types of decimal results. Conversions
- * of values are in {@code io.nyala.semantics.cast}. Read first: {@link
+ * Defines the rules for SQL types: common types, implicit conversions, and types of decimal
+ * results. Conversions of values are in {@code io.nyala.semantics.cast}. Read first: {@link
  * io.nyala.semantics.type.TypeCoercion}.
  */
 @NullMarked

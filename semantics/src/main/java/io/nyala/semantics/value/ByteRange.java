@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * A view of bytes that belong to another object: a vector's data, a literal or a {@link
- * BytesBuilder}. Valid until that object changes.
+ * BytesBuilder}. The view is valid until that object changes.
  */
 public final class ByteRange {
   private static final byte[] EMPTY = {};

@@ -87,8 +87,8 @@ public final class BytesBuilder {
   }
 
   /**
-   * Creates the error for exceeding {@link #GROUP_LIMIT}. Also used by callers that track the total
-   * size themselves.
+   * Creates the error for exceeding {@link #GROUP_LIMIT}. Callers that track the total size
+   * themselves also use this method.
    */
   public static NyalaException groupTooLargeError() {
     return new NyalaException(
@@ -180,8 +180,8 @@ public final class BytesBuilder {
     if (bytes == 0) {
       return;
     }
-    // reserve() throws if the new size would exceed LIMIT, which is an int. After that call, the
-    // cast of the byte count to int is therefore safe.
+    // reserve() throws if the new size would exceed the size limit, which is an int. After that
+    // call, the cast of the byte count to int is therefore safe.
     byte[] target = reserve((int) Math.min(bytes, Integer.MAX_VALUE));
     System.arraycopy(range.data, range.start, target, size, range.length);
     int end = size + (int) bytes;
@@ -235,7 +235,9 @@ public final class BytesBuilder {
     appendDigits(rest, digits);
   }
 
-  /** Appends a number ≥ 0 with exactly {@code digits} digits, padded with leading zeros. */
+  /**
+   * Appends a non-negative number with exactly {@code digits} digits, padded with leading zeros.
+   */
   public void appendDigits(long value, int digits) {
     byte[] target = reserve(digits);
     long rest = value;

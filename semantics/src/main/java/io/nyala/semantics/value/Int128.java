@@ -26,7 +26,10 @@ public final class Int128 {
     }
   }
 
+  /** The upper 64 bits, including the sign bit. */
   public long high;
+
+  /** The lower 64 bits, read as an unsigned number. */
   public long low;
 
   public void set(long newHigh, long newLow) {

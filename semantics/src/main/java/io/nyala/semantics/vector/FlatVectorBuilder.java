@@ -174,8 +174,8 @@ public final class FlatVectorBuilder {
   }
 
   /**
-   * Keeps the first {@code newSize} values and removes the rest. Works only for a builder of
-   * strings or binary values.
+   * Keeps the first {@code newSize} values and removes the rest. Only a builder of strings or
+   * binary values supports this method.
    */
   public void truncate(int newSize) {
     if (newSize < size) {
@@ -194,14 +194,14 @@ public final class FlatVectorBuilder {
   }
 
   /**
-   * Starts the value of an ARRAY or MAP. Everything that is added to the child builders until
-   * {@link #end} belongs to this value.
+   * Starts writing the ARRAY or MAP value at a position. Everything that is added to the child
+   * builders until {@link #end} belongs to this value.
    */
   public void begin(int position) {
     nanosOrStarts[position] = children[0].size;
   }
 
-  /** Ends the value of an ARRAY or MAP. */
+  /** Finishes the ARRAY or MAP value that {@link #begin} started at a position. */
   public void end(int position) {
     lengths[position] = children[0].size - nanosOrStarts[position];
   }

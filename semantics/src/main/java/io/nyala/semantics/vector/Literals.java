@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between literals and values in vectors. */
+/** Converts SQL literals to column vectors, and reads values of vectors back as Java objects. */
 public final class Literals {
   private Literals() {}
 

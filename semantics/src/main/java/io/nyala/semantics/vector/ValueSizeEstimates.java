@@ -16,7 +16,7 @@ public final class ValueSizeEstimates {
 
   /**
    * Returns the size in bytes of the values that belong only to this vector. The result is roughly
-   * proportional to the number of rows, because two kinds of possibly shared memory are left out.
+   * proportional to the number of rows, because it leaves out memory that other vectors may share.
    * Unused parts of a backing array are not counted. A dictionary-encoded vector counts as 0 bytes,
    * because its values belong to the dictionary.
    */

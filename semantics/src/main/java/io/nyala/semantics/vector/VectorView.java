@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * in that flat vector.
  */
 public final class VectorView {
-  /** An array of zeros. It maps every position of a constant vector to the vector's only value. */
+  /**
+   * An array of zeros. The array maps every position of a constant vector to index 0, which holds
+   * the vector's only value.
+   */
   private static final int[] CONSTANT_VECTOR_IDS = new int[VectorBatch.DEFAULT_SIZE];
 
   private final FlatVector flat;

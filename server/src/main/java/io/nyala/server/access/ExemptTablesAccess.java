@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Exempts some tables, such as temporary tables, from access control. An exempt table belongs to
- * the user who runs the statement, and no access policy can refer to such a table. Requests for all
- * other objects are passed to {@code delegate}.
+ * Wraps an {@link AccessControl} and exempts some tables, such as temporary tables, from its
+ * checks. An exempt table belongs to the user who runs the statement, and no access policy can
+ * refer to such a table. Requests for all other objects are passed to {@code delegate}.
  *
  * @param isExemptTable returns true for the names of exempt tables; must return false for every
  *     name that a permanent table can have

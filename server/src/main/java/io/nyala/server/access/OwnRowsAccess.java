@@ -26,9 +26,9 @@ import java.util.Set;
 /**
  * Controls access to the system tables that every user may read: the tables of {@link
  * InformationSchema}, and the tables that have a {@link RowRule}. Nobody may change these tables. A
- * row filter limits users to their own rows. Two privileges lift this limit: SERVICEADMIN, and, for
- * a table in the database {@code sys}, SELECT on that table. Requests for all other objects are
- * passed to {@code delegate}.
+ * row filter limits users to their own rows, which are the rows that the table's {@link RowRule}
+ * assigns to them. Two privileges lift this limit: SERVICEADMIN, and, for a table in the database
+ * {@code sys}, SELECT on that table. Requests for all other objects are passed to {@code delegate}.
  */
 public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
     implements AccessControlWrapper {
@@ -62,14 +62,16 @@ public record OwnRowsAccess(AccessControl delegate, SystemTables systemTables)
   }
 
   /**
-   * Returns the privilege by which the user may read all rows of a table; empty if there is none.
+   * Returns the privilege that lets the user read all rows of a table; empty if the user has no
+   * such privilege.
    */
   private Optional<AccessRequest> privilegeForAllRows(AccessContext context, TableObject table) {
     if (delegate.isAllowed(context, SERVICE_ADMIN_REQUEST)) {
       return Optional.of(SERVICE_ADMIN_REQUEST);
     }
-    // SELECT counts only in the database sys, where it must be granted by name. In
-    // information_schema, a wildcard policy could grant SELECT by accident.
+    // SELECT gives access to all rows only in the database sys, where a policy must name the
+    // database to grant SELECT. In information_schema, a wildcard policy could grant SELECT by
+    // accident.
     return Optional.of(new AccessRequest(AccessAction.SELECT, table))
         .filter(select -> SystemDatabase.isSystemDatabase(table.database()))
         .filter(select -> delegate.isAllowed(context, select));

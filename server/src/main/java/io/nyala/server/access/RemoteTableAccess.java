@@ -69,14 +69,17 @@ public final class RemoteTableAccess {
     policies.require(user, urlAccessRequests(table, actions));
   }
 
-  /** Returns the URL that represents a connector in access policies. */
+  /**
+   * Returns the URL that represents a connector in access policies. A connector is a named
+   * definition of a connection to a remote database.
+   */
   public static SecurableObject connectorObject(String connector) {
     return new SecurableObject.UrlObject("connector://" + connector);
   }
 
   /**
-   * Gives the catalog a source from which to look up the tables of remote databases. That source
-   * checks the READ privileges of the table's owner against {@code policies}, by calling {@link
+   * Installs the source in which the catalog looks up the tables of remote databases. The source
+   * checks the READ privileges of each table's owner against {@code policies}, by calling {@link
    * #authorizeUse}.
    */
   public static void serveRemoteDatabases(CoordinatorStorage storage, AccessControl policies) {
@@ -125,7 +128,8 @@ public final class RemoteTableAccess {
             + table.name().database()
             + " cannot be used: its owner is not a user with the privilege "
             + action
-            + " on its connector. Ask an administrator to grant the privilege, or to change the owner",
+            + " on its connector. Ask an administrator to grant the privilege, or to change the"
+            + " owner",
         denial);
   }
 
@@ -182,7 +186,8 @@ public final class RemoteTableAccess {
                 .orElse("Table " + table.name())
             + " cannot be used: its owner lacks the privilege "
             + action
-            + " on the URL of its data, or READ on its credential store. Ask an administrator to grant the"
+            + " on the URL of its data, or the privilege READ on its credential store. Ask an"
+            + " administrator to grant the"
             + " privilege to the owner, or to change the owner",
         cause);
   }

@@ -27,7 +27,7 @@ public interface BatchCompiler {
       Function<StatementScope, CompiledStatement> compiler);
 
   /**
-   * Compiles the merge of the small files of an Iceberg table.
+   * Compiles a statement that merges the small files of an Iceberg table.
    *
    * @param minFiles the number of small files that a partition must have to be merged
    */

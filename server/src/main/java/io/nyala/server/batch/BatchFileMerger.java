@@ -87,7 +87,7 @@ public final class BatchFileMerger {
    * Merges the target table's small files after a batch, if enough of them have accumulated. A
    * failure is only logged, because the rows are committed and a later batch merges the files.
    *
-   * @throws NyalaException only after a cancellation
+   * @throws NyalaException only if the statement was cancelled
    */
   public void merge(
       StatementSession session,
@@ -140,9 +140,9 @@ public final class BatchFileMerger {
     List<WrittenFile> written = batch.files();
     StatementContext context = scope.context();
     if (table.isIceberg()) {
-      // Finding the small files reads all manifests, so it is not done after every batch. The
-      // merge runs as a query with the user's privileges, so the user must be allowed to read the
-      // table.
+      // Finding the small files reads all manifests, so the search does not run after every batch.
+      // The merge runs as a query with the user's privileges, so the user must be allowed to read
+      // the table.
       return batch.number() % MIN_FILES == 0 && context.mayReadAllData(table)
           ? compiler.mergeIcebergFiles(
               scope, table, fileMerges.smallFileBytes(context.session().settings()), MIN_FILES)

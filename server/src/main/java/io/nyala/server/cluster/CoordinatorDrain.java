@@ -108,7 +108,8 @@ public final class CoordinatorDrain implements Drain.Work {
     }
     if (work.isEmpty()) {
       Drain.addCount(work, handOverSessions(), "session to hand over", "sessions to hand over");
-      // A client that cannot be redirected may have started a statement since the count above.
+      // Count the running statements again, because a client that cannot be redirected may have
+      // started one in the meantime.
       long lateCount = operations.all().stream().filter(CoordinatorDrain::isRunning).count();
       Drain.addCount(work, lateCount, "running statement", "running statements");
     }

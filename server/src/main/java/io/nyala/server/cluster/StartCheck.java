@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prevents a misconfigured coordinator from joining the cluster. Compares its version, decision key
- * and cluster-wide settings with those of the running processes. The decision key is the shared
- * secret with which coordinators sign access decisions for executors.
+ * Prevents a misconfigured coordinator from joining the cluster. Compares the starting
+ * coordinator's version, decision key and cluster-wide settings with those of the running
+ * processes. The decision key is the shared secret with which coordinators sign access decisions
+ * for executors.
  *
  * <p>A setting prevents the start only if all of these conditions hold:
  *
@@ -75,7 +76,10 @@ public final class StartCheck {
   /** A setting that differs between two coordinators, with a message that shows both values. */
   record Difference(String setting, String description) {}
 
-  /** Compares the settings that both coordinators have. */
+  /**
+   * Returns the settings whose values differ between two coordinators. A setting that only one of
+   * them has is ignored.
+   */
   static List<Difference> differences(RegisteredCoordinator self, RegisteredCoordinator other) {
     List<Difference> differences = new ArrayList<>();
     Map<String, String> otherValues = comparedSettingsOf(other);
@@ -131,7 +135,9 @@ public final class StartCheck {
         run(compared, executors.get());
         return;
       } catch (NyalaException refusal) {
-        LOG.info("A registered coordinator has other settings; waiting to see if it has crashed");
+        LOG.info(
+            "A registered coordinator has different settings; waiting to see whether that"
+                + " coordinator has crashed");
         while (coordinators.get().equals(compared)) {
           if (System.nanoTime() - deadline >= 0) {
             throw refusal;
@@ -173,7 +179,7 @@ public final class StartCheck {
         if (acceptedDifferences.contains(setting)
             || valuesInUse.stream()
                 .anyMatch(inUse -> values.getOrDefault(setting, "").equals(inUse.get(setting)))) {
-          LOG.warn("The coordinators differ: {}", difference.description());
+          LOG.warn("The settings of the coordinators differ: {}", difference.description());
         } else {
           refusals.putIfAbsent(setting, difference.description());
         }
@@ -187,7 +193,7 @@ public final class StartCheck {
             .allMatch(executor -> executor.conflictWith(self.info()).isPresent())) {
       LOG.error(
           "This coordinator can use none of the {} registered executors, because {}. Queries fail"
-              + " until an executor with its version and its decision key has started.",
+              + " until an executor with this coordinator's version and decision key has started.",
           executors.size(),
           executors.get(0).conflictWith(self.info()).orElseThrow());
     }
@@ -199,8 +205,8 @@ public final class StartCheck {
         ErrorCode.INVALID_CONFIGURATION,
         "The coordinator does not fit the running cluster: "
             + String.join("; ", descriptionsBySetting.values())
-            + ". Correct the side that is wrong. For a new version or decision key, start an"
-            + " executor with it first. For another planned change, set "
+            + ". Correct the wrong value. To introduce a new version or decision key, first start"
+            + " an executor that has it. For another planned change, set "
             + ClusterKeys.ACCEPTED_DIFFERENCES.name()
             + " to "
             + String.join(",", descriptionsBySetting.keySet())

@@ -50,7 +50,9 @@ public final class CoordinatorCosts {
     this.coordinatorCount = coordinatorCount;
   }
 
-  /** Returns an instance for a single coordinator that has no file systems. */
+  /**
+   * Returns an instance that counts no file system I/O, for a cluster with a single coordinator.
+   */
   public static CoordinatorCosts withoutStorage(InstantSource clock) {
     return new CoordinatorCosts(IoCounters.NONE, () -> 1, clock, NameNodeBudgets.Timer.SYSTEM);
   }
@@ -127,8 +129,8 @@ public final class CoordinatorCosts {
     }
 
     /**
-     * Sets the budget of the statement's pool, and returns the pool's name. A statement can move to
-     * another pool when its plan is known.
+     * Sets the budget of the statement's pool, and returns the pool's name. The pool can change,
+     * because a statement may move to another pool once it has been planned.
      */
     private String applyBudget() {
       PoolShare share = workload.share();
@@ -164,15 +166,19 @@ public final class CoordinatorCosts {
       charge(account(), cost);
     }
 
-    /** Counts the statement as ended. Costs that arise later are still charged. */
+    /**
+     * Adds one to the number of ended statements in the ledger. Costs that arise later are still
+     * charged.
+     */
     public void countStatement() {
       totals.add(Category.USER, account(), new LedgerAmount(1, Cost.ZERO));
     }
   }
 
   /**
-   * The cost of decoding and answering one call of a client. The call's user is known only after
-   * its handle has been checked. A call without a valid handle counts as overhead.
+   * The cost of decoding and answering one call of a client. The calling user is known only after
+   * the session or operation handle in the request has been checked. A call without a valid handle
+   * counts as overhead.
    */
   public final class ClientCallCost {
     private final CostMeter meter =

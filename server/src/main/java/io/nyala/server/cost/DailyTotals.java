@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Holds the costs that one coordinator has charged since its start, as rows of the cost ledger.
- * Each row is the total for one day, category, resource pool and user. Thread-safe.
+ * Holds the costs that one coordinator has charged since its start, as rows of the cost ledger,
+ * Nyala's record of resource usage. Each row is the total for one day, category, resource pool and
+ * user. Thread-safe.
  */
 public final class DailyTotals {
   /**

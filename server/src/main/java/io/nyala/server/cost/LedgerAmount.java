@@ -3,7 +3,8 @@ package io.nyala.server.cost;
 import io.nyala.spi.cost.Cost;
 
 /**
- * The figures of a row of the cost ledger.
+ * The amounts in one row of the cost ledger, which records resource usage by day, resource pool and
+ * user.
  *
  * @param statements the number of statements that have ended, successfully or not
  */

@@ -5,7 +5,7 @@ import java.time.LocalDate;
 import java.util.Locale;
 
 /**
- * Identifies a row of the cost ledger.
+ * Identifies a row of the cost ledger, which records resource usage by day, resource pool and user.
  *
  * @param day the day in UTC on which the cost was charged
  * @param account the pool and user; {@link #NO_ACCOUNT} for overhead

@@ -90,7 +90,8 @@ final class ImportCompiler {
           ErrorCode.INVALID_EXPORT,
           "Cannot import "
               + source.location()
-              + ": the name of its table is not a plain identifier. Choose a name with IMPORT"
+              + ": the name of the exported table is not a plain identifier. Choose a name with"
+              + " IMPORT"
               + " TABLE");
     }
     QualifiedName name = new QualifiedName(Location.NONE, Optional.empty(), table);
@@ -125,8 +126,9 @@ final class ImportCompiler {
           ErrorCode.NOT_SUPPORTED,
           "Cannot use the files in "
               + source.location()
-              + " in place, because partitions differ from the table in format or buckets. Add a"
-              + " LOCATION, into which the rows are copied");
+              + " in place, because the format or bucketing of some partitions differs from the"
+              + " table's. Add a"
+              + " LOCATION, so that the rows are copied to that directory");
     }
     TableTags tags = new TableTags(table.parameters());
     Map<String, String> parameters =

@@ -156,7 +156,7 @@ final class ImportSource {
     return missing;
   }
 
-  /** Returns a table through which a query reads the selected partitions. */
+  /** Presents the files of the selected partitions as a table, so that a query can read them. */
   FilesAsTable asQueryTable(TableName name) {
     return FilesAsTable.ofPartitions(
         asTable(name),

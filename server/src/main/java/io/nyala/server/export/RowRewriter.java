@@ -19,7 +19,7 @@ public interface RowRewriter {
    * @param text a SELECT, or an INSERT … SELECT. With an INSERT, the rows are also checked against
    *     the constraints of the table that the INSERT names. In both cases the rows are only written
    *     to staging files; the caller commits them
-   * @param files an additional table that the query may read
+   * @param files files that the query may read as an additional table
    */
   AnalyzedRows analyze(StatementScope scope, String text, Optional<FilesAsTable> files);
 

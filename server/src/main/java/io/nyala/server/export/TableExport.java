@@ -118,7 +118,8 @@ final class TableExport implements CompiledStatement {
           ErrorCode.NOT_SUPPORTED,
           "Cannot export "
               + writtenName
-              + ": its files may hold more than its columns show, and RegexSerDe cannot write rows."
+              + ": its files may contain data that its columns do not show, so the rows must be"
+              + " rewritten, but RegexSerDe cannot write rows."
               + " Copy the rows with CREATE TABLE … STORED AS ORC AS SELECT, and export the new"
               + " table");
     }
@@ -141,8 +142,9 @@ final class TableExport implements CompiledStatement {
           ErrorCode.NOT_SUPPORTED,
           "Cannot export "
               + writtenName
-              + ": an export cannot hold a view, an Iceberg table, a system table, a table with a"
-              + " storage handler or an unknown format. Copy the rows with CREATE TABLE … STORED"
+              + ": an export cannot hold a view, an Iceberg table, a system table, or a table"
+              + " with a storage handler or an unknown format. Copy the rows with CREATE TABLE …"
+              + " STORED"
               + " AS ORC AS SELECT, and export the new table");
     }
     context.snapshot().requireReadable(table);
@@ -234,7 +236,7 @@ final class TableExport implements CompiledStatement {
     return Optional.empty();
   }
 
-  /** An export may always be retried, because a failed export leaves no files. */
+  /** Returns true: an export may always be retried, because a failed export leaves no files. */
   @Override
   public boolean mayRunAgain() {
     return true;

@@ -44,8 +44,9 @@ import java.util.function.Consumer;
 /** Runs one authorized IMPORT. All rows become visible in one commit. */
 final class TableImport {
   /**
-   * The name of an import lock begins with at most this many characters of the table name. The
-   * metastore stores only 128 characters of a lock's name.
+   * The import lock makes imports into one table run one at a time. The lock's name begins with at
+   * most this many characters of the table name. The metastore stores only 128 characters of a
+   * lock's name.
    */
   private static final int MAX_LOCK_PREFIX_LENGTH = 100;
 
@@ -94,7 +95,9 @@ final class TableImport {
             // makes the server plan the statement again, and the new plan creates the table.
             throw new NyalaException(
                 ErrorCode.STALE_SNAPSHOT,
-                "The table " + table.name() + " was dropped meanwhile. Run the statement again");
+                "The table "
+                    + table.name()
+                    + " was dropped during the import. Run the statement again");
           }
           loadRowsInto(table, cancellation);
         });

@@ -176,7 +176,10 @@ public final class HistoryDirectory {
     fileSystem.delete(directoryOf(day), true);
   }
 
-  /** Opens a file of a segment, also if its coordinator died before it closed the segment. */
+  /**
+   * Opens a file of a segment. This works even if the coordinator that wrote the segment died
+   * without closing it.
+   */
   private FSDataInputStream open(HistorySegment segment, Part part) throws IOException {
     return UnclosedFiles.open(
         fileSystem,

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the history directory through a cache. Files are read only when a caller asks for them. If
- * a coordinator still appends to a file, only the file's new lines are read. Thread-safe.
+ * Reads the HDFS directory of the query history through a cache. Files are read only when a caller
+ * asks for them. If a coordinator still appends to a file, only the file's new lines are read.
+ * Thread-safe.
  *
  * <p>Callers pass a counter, the <em>generation</em>, and increase it when they need a fresh
  * directory listing. A cached listing is reused only if the caller's generation has not increased
@@ -40,8 +41,8 @@ final class HistoryReader {
   private static final long MAX_CACHED_BYTES = 16 << 20;
 
   /**
-   * How long the listing of a past day is reused. The files of a past day can only be deleted, not
-   * added or changed.
+   * How long the listing of a past day is reused. Reuse is possible because the files of a past day
+   * can only be deleted, not added or changed.
    */
   private static final Duration PAST_DAY_CACHE_TIME = Duration.ofMinutes(5);
 
@@ -122,7 +123,7 @@ final class HistoryReader {
   private void lockListings() throws IOException {
     try {
       if (!listingLock.tryLock(LOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IOException("An earlier read of the query history still waits for HDFS");
+        throw new IOException("An earlier read of the query history is still waiting for HDFS");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -91,7 +91,8 @@ final class HistoryRetention {
       directory.writeIndex(segment, SegmentIndex.of(content.queries(), content.endOffset()));
     } catch (IOException e) {
       LOG.warn(
-          "Cannot index the query history file {}. If the file has lost a block, delete it: {}",
+          "Cannot index the query history file {}. If the file has lost an HDFS block, delete the"
+              + " file: {}",
           directory.path(segment, HistorySegment.Part.QUERIES),
           e.toString());
     }

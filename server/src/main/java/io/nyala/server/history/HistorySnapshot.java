@@ -18,17 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The statements of all coordinators, as one search sees them. Each statement is either in a
- * segment (a group of history files) or in {@link #unstored}, but never in both. Files are read on
- * demand. Statements that cannot be read are left out, and {@link #warning} then returns a message
- * for the user. Not thread-safe.
+ * A snapshot of the statements of all coordinators, taken for one search of the query history. Each
+ * statement is either in a segment (a group of history files) or in {@link #unstored}, but never in
+ * both. Files are read on demand. Statements that cannot be read are left out, and {@link #warning}
+ * then returns a message for the user. Not thread-safe.
  */
 final class HistorySnapshot {
   private static final Logger LOG = LoggerFactory.getLogger(HistorySnapshot.class);
 
   /**
-   * Reports of running statements can be out of date. A statement that is listed as unfinished may
-   * in fact have ended, at most this many milliseconds before the snapshot.
+   * The lists of running statements that coordinators publish can be out of date. A statement that
+   * is listed as unfinished may in fact have ended, at most this many milliseconds before the
+   * snapshot.
    */
   private static final long MAX_STALENESS_MILLIS = 60_000;
 
@@ -208,7 +209,8 @@ final class HistorySnapshot {
   private void warnAboutFiles(@Nullable IOException cause) {
     LOG.debug("Cannot read the query history", cause);
     recordWarning(
-        "Ended statements may be missing, because the query history cannot be read from HDFS. Try"
+        "Statements that have ended may be missing, because the query history cannot be read from"
+            + " HDFS. Try"
             + " again later.");
   }
 

@@ -39,8 +39,8 @@ final class HistoryStorage {
   private static final long REPORT_UNWRITTEN_AFTER_MILLIS = 5_000;
 
   /**
-   * A coordinator counts as dead once it has not been registered in ZooKeeper for this long. Before
-   * that, it may only be paused.
+   * A coordinator counts as dead once it has not been registered in ZooKeeper for this long. After
+   * a shorter absence, the coordinator might merely be paused.
    */
   static final Duration LOSS_CONFIRMATION_TIME = Duration.ofMinutes(5);
 
@@ -60,8 +60,8 @@ final class HistoryStorage {
   private final HistoryWriter writer;
 
   /**
-   * The coordinators that have left a report but are no longer registered. Maps each coordinator's
-   * id to the time when its absence was first noticed.
+   * The coordinators whose report still exists although they are no longer registered in ZooKeeper.
+   * Maps each coordinator's id to the time when its absence was first noticed.
    */
   @GuardedBy("writer")
   private final Map<String, Long> missingSince = new HashMap<>();
@@ -119,7 +119,7 @@ final class HistoryStorage {
     }
     long dropped = recorder.takeDroppedCount();
     if (dropped > 0) {
-      LOG.warn("{} statements are missing in the query history, because HDFS was slow", dropped);
+      LOG.warn("{} statements are missing from the query history, because HDFS was slow", dropped);
     }
   }
 

@@ -83,7 +83,9 @@ public final class HistoryThreads implements AutoCloseable {
     try {
       threads.submit(this::closeStorage).get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("The last statements may be missing in the query history", RedactedFailure.of(e));
+      LOG.warn(
+          "The most recent statements may be missing from the query history",
+          RedactedFailure.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

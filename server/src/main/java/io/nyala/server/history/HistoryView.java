@@ -133,8 +133,9 @@ public final class HistoryView {
   }
 
   /**
-   * Adds a statement to {@code newest} if the statement matches. Returns the search to continue
-   * with: once there are enough matches, that search excludes older statements.
+   * Adds a statement to {@code newest} if the statement matches. Returns the search to use for the
+   * remaining candidates. Once there are enough matches, the returned search excludes statements
+   * that are older than all of these matches.
    */
   private QuerySearch addIfMatching(
       Match candidate, QuerySearch search, NavigableSet<Match> newest) {
@@ -274,7 +275,8 @@ public final class HistoryView {
           ErrorCode.STORAGE_ERROR,
           "The profile of query "
               + stored.query().queryId()
-              + " cannot be read from HDFS. It may have expired. Otherwise try again later",
+              + " cannot be read from HDFS. The profile may have expired. If it has not, try"
+              + " again later",
           e);
     }
   }

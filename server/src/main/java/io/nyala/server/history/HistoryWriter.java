@@ -133,9 +133,9 @@ final class HistoryWriter {
 
   private void findStatementsStoredBeforeFailure() throws IOException {
     while (!failedSegments.isEmpty()) {
-      // The listing tests whether the NameNode is up. If it is down, this method throws and tries
-      // again with the next batch. Otherwise the segment's file is read only once, because a file
-      // that has lost a block stays unreadable.
+      // List the directory to test whether the NameNode is up. If the listing fails, the next batch
+      // tries again. If the listing succeeds, there is only one attempt to read the segment's file,
+      // because a file that has lost a block stays unreadable.
       directory.listDays();
       for (StoredQuery stored : directory.readQueries(failedSegments.remove(), 0).queries()) {
         storedKeys.add(stored.query().key());

@@ -4,8 +4,8 @@ import io.nyala.server.profile.ProfileDocument;
 import java.util.Optional;
 
 /**
- * A statement that is held in memory, and not read from a history file. Implementations are
- * thread-safe.
+ * A statement of the query history that is held in memory, and not read from a history file.
+ * Implementations are thread-safe.
  */
 interface LocalQuery {
   /** Returns the statement's current state, as the query history shows it. */

@@ -13,7 +13,8 @@ import java.util.UUID;
  * One statement in the query history. If another coordinator continues a statement after a failure,
  * each of the two coordinators has its own record with the same query id.
  *
- * @param realUser the authenticated user, who differs from {@code user} under impersonation
+ * @param realUser the authenticated user, who differs from {@code user} if the client acts on
+ *     behalf of another user (impersonation)
  * @param application the name that the client has given itself; may be empty
  * @param database the current database of the session
  * @param endedAtMillis 0 until the statement ends. If the statement's coordinator has died, the

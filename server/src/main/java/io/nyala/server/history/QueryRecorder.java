@@ -19,10 +19,10 @@ import java.util.Set;
 
 /**
  * Holds the statements of this coordinator that are not yet in the history files: the unfinished
- * statements, and the ended statements that wait to be written. No method blocks. If too many ended
- * statements wait, the oldest statement of the user with the largest backlog is dropped. The same
- * rule applies to profiles. One user therefore cannot displace the statements or profiles of all
- * other users. Thread-safe.
+ * statements, and the ended statements that wait to be written. No method blocks. The waiting
+ * statements of one user are called that user's backlog. If too many ended statements wait, the
+ * oldest statement of the largest backlog is dropped. The same rule applies to profiles. One user
+ * therefore cannot displace the statements or profiles of all other users. Thread-safe.
  */
 final class QueryRecorder {
   static final int MAX_ENDED_STATEMENTS = 20_000;
@@ -44,8 +44,8 @@ final class QueryRecorder {
   static final int QUICK_PROFILES_PER_SECOND = 20;
 
   /**
-   * What one ended statement counts towards the memory limits, and the user to whose backlog the
-   * statement belongs.
+   * The amounts that one ended statement adds to the totals that this class limits, and the user
+   * who ran the statement.
    */
   private record RetainedSize(String user, int characters) {}
 

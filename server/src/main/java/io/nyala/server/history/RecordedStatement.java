@@ -49,7 +49,10 @@ final class RecordedStatement implements StatementWatch, LocalQuery {
   private final QueryRecorder recorder;
   private final StatementWorkload workload;
 
-  /** The fields that are known at the start. Passwords are not yet removed from the text. */
+  /**
+   * The history record with the fields that are known when the statement starts. Passwords are not
+   * yet removed from the text.
+   */
   private final QueryRecord initialRecord;
 
   private final Set<TableName> tablesRead = ConcurrentHashMap.newKeySet();

@@ -15,8 +15,8 @@ import java.util.TreeSet;
 
 /**
  * Summarizes the statements of a {@link HistorySegment}, which is a group of history files. With
- * the summary, searches skip segments that have no match, and counts need not read the statements.
- * The index is stored as JSON, with the names of the record components as keys.
+ * the summary, a search can skip segments that have no match, and statements can be counted without
+ * reading them. The index is stored as JSON, with the names of the record components as keys.
  *
  * <p>If the set of pools, tables or fingerprints would be too large, it is replaced by the wildcard
  * {@value #ANY}.

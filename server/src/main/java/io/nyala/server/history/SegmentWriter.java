@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends ended statements to the files of one {@link HistorySegment}. The files stay open, so a
- * batch of statements needs no call to the NameNode. After an IOException, the caller must call
- * {@link #abandon}. Not thread-safe.
+ * Appends ended statements to one {@link HistorySegment}, which is a group of query history files
+ * in HDFS. The files stay open, so a batch of statements needs no call to the NameNode. After an
+ * IOException, the caller must call {@link #abandon}. Not thread-safe.
  */
 final class SegmentWriter {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);

@@ -15,9 +15,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Lets coordinators see each other's statements before these are written to the history files. Each
- * coordinator keeps one encrypted record in ZooKeeper, called its report. The report outlives a
- * coordinator that is killed, so the other coordinators can show its statements as lost.
+ * Lets coordinators see each other's statements before the statements are written to the files of
+ * the query history. Each coordinator keeps one encrypted record in ZooKeeper, called its report.
+ * The report outlives a coordinator that is killed, so the other coordinators can show its
+ * statements as lost.
  *
  * <p>The methods block, and throw a {@link io.nyala.engine.cluster.StoreUnavailableException} if
  * ZooKeeper does not answer. Thread-safe.

@@ -6,7 +6,7 @@ package io.nyala.server.history;
  */
 public enum StatementState {
   COMPILING(false),
-  /** The statement waits for admission. */
+  /** The statement waits in a queue until it is allowed to start. */
   QUEUED(false),
   RUNNING(false),
   FINISHED(true),

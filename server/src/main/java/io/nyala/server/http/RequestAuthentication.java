@@ -40,9 +40,9 @@ public final class RequestAuthentication {
 
   /**
    * Media type of Thrift messages. A request with this type cannot be a forged cross-site request.
-   * Under the Fetch standard of browsers, a web page may send to another site without permission
-   * only text/plain and the media types of HTML forms. For other types, the browser first asks the
-   * server for permission (a CORS preflight), which this server never gives.
+   * Under the Fetch standard of browsers, only text/plain and the media types of HTML forms may be
+   * sent to another site without that site's permission. For other types, the browser first asks
+   * the server for permission (a CORS preflight), which this server never gives.
    */
   private static final String THRIFT_MEDIA_TYPE = "application/x-thrift";
 

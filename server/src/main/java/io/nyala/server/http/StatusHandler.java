@@ -38,7 +38,8 @@ final class StatusHandler extends Handler.Abstract {
 
   /**
    * Maximum total length of the SQL texts in the response of {@code /api/v1/queries}. The limit is
-   * divided equally among the listed queries. A text that is longer than its part is truncated.
+   * divided equally among the listed queries. A text that exceeds its share of the limit is
+   * truncated.
    */
   private static final int MAX_LISTED_SQL_CHARACTERS = 4 << 20;
 

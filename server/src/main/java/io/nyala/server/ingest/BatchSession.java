@@ -6,9 +6,8 @@ import io.nyala.server.statement.StatementSession;
 import java.util.function.UnaryOperator;
 
 /**
- * Rows that a client posts over HTTP are first stored in a file, and then written to their table by
- * an INSERT. This is the session of that INSERT. The session lets the INSERT read the file as if it
- * were a table.
+ * The session of an INSERT that writes rows which a client has posted over HTTP. The posted rows
+ * are first stored in a file. The session lets the INSERT read the file as if it were a table.
  *
  * @param inputs adds the table for that file to the planner's catalog
  */

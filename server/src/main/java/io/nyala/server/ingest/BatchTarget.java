@@ -120,7 +120,9 @@ record BatchTarget(TableSnapshot table, InsertRules rules) {
         .equals(Optional.of(table.allColumns()))) {
       throw new NyalaException(
           ErrorCode.STALE_SNAPSHOT,
-          "The table " + table.name() + " was changed while the batch arrived. Send it again");
+          "The table "
+              + table.name()
+              + " was changed while the batch was being received. Send the batch again");
     }
     return context;
   }

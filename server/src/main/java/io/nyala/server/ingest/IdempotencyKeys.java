@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * ingest/(digest of the user)/(digest of the key) = (sequence number) (digest of the body) (rows)
  * </pre>
  *
- * <p>The marks hold only digests, because readers of an Iceberg table can see them. Immutable.
+ * <p>The marks hold digests instead of the user name, key and body, because readers of an Iceberg
+ * table can see the marks. Immutable.
  */
 final class IdempotencyKeys {
   /**

@@ -43,7 +43,8 @@ import org.eclipse.jetty.http.HttpStatus;
  *   <li>The rows are checked, and stored in a private directory.
  *   <li>An INSERT that runs as the user copies the rows into the table. It commits the batch's
  *       idempotency key with the rows, so that a retry of the request can be recognized. The INSERT
- *       is an operation like any other: it is audited, listed and can be killed.
+ *       is treated like any other statement: it is audited, appears in the list of queries, and can
+ *       be killed.
  * </ol>
  *
  * <p>Thread-safe; blocks until the batch is committed.
@@ -233,8 +234,8 @@ public final class RowIngest {
     if (!earlier.bodyDigest().equals(digest)) {
       throw new BatchRefusal(
           HttpStatus.UNPROCESSABLE_ENTITY_422,
-          "The Idempotency-Key was used for a batch with another body or format. Give each batch a"
-              + " key of its own");
+          "The Idempotency-Key was used for a batch with a different body or format. Use a"
+              + " separate key for each batch");
     }
     return new Receipt(earlier.rows(), true);
   }

@@ -101,7 +101,7 @@ record Landing(TableName source, TableName target, Map<String, String> marks, To
   private void requireSameTopic() {
     if (isTopicReplaced()) {
       throw cannotContinueError(
-          "the topic was deleted and created again, or the table names another topic now",
+          "the topic was deleted and created again, or the table now refers to a different topic",
           "To land all records of the new topic",
           "START AT EARLIEST");
     }
@@ -121,7 +121,8 @@ record Landing(TableName source, TableName target, Map<String, String> marks, To
         .ifPresent(
             other -> {
               throw cannotContinueError(
-                  "records of the same topic were landed there through a table with another name",
+                  "records of the same topic were already landed in the target through a Kafka"
+                      + " table with a different name",
                   "To continue after those records",
                   "START AT OFFSETS (" + other.offsetsText(", ") + ")");
             });

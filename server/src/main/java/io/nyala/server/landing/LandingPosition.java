@@ -57,7 +57,8 @@ record LandingPosition(String topic, long commits, Map<Integer, Long> offsets) {
   private static NyalaException unreadablePositionError() {
     return new NyalaException(
         ErrorCode.CORRUPT_FILE,
-        "Cannot read the position of a landing: it is damaged, or a newer version of Nyala has"
+        "Cannot read the position of a landing: the stored position is damaged, or a newer"
+            + " version of Nyala has"
             + " stored it. Use that version, or run DROP LANDING");
   }
 }

@@ -53,9 +53,10 @@ final class LandingRun implements CompiledStatement {
    */
   private @Nullable TopicBounds boundsAtStart;
 
-  /** The batch that was compiled last; null if nothing was left to land. */
+  /** The most recently compiled batch; null if the last compilation found no records to copy. */
   private @Nullable Batch lastCompiledBatch;
 
+  /** The files that the current batch has committed; empty before the commit. */
   private List<WrittenFile> committedFiles = List.of();
 
   /**
@@ -132,7 +133,8 @@ final class LandingRun implements CompiledStatement {
         statementScope
             .listener()
             .log(
-                "Another statement has changed the landing's offsets; continuing from the new offsets");
+                "Another statement has changed the landing's offsets; continuing from the new"
+                    + " offsets");
         continue;
       } finally {
         // Cancellation is suspended during a commit. Allow it again, so that a pending cancellation

@@ -29,10 +29,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Authorizes the two tables of a landing, and reads their state. A landing copies ("lands") the
- * records of a Kafka table into a target table. Its position (the next offset of each partition) is
- * stored in a mark: a named value of the target that is committed atomically with the rows.
- * Thread-safe.
+ * Checks a user's access to the source and the target table of a landing, and reads the state of
+ * both tables. A landing copies ("lands") the records of a Kafka table into a target table. Its
+ * position (the next offset of each partition) is stored in a mark: a named value of the target
+ * that is committed atomically with the rows. Thread-safe.
  */
 final class LandingSources {
   /**

@@ -42,8 +42,8 @@ import java.util.function.Supplier;
  */
 public final class LandingStatements {
   /**
-   * How often ALTER or DROP LANDING tries to commit. An attempt fails if a concurrent batch has
-   * changed the position.
+   * The maximum number of times that ALTER or DROP LANDING tries to commit. An attempt fails if a
+   * concurrent batch has changed the position.
    */
   private static final int MAX_CHANGE_ATTEMPTS = 10;
 

@@ -28,7 +28,10 @@ final class BalancerPrincipals {
   private final List<KerberosLogin> logins = new ArrayList<>();
 
   /**
-   * @throws NyalaException INVALID_CONFIGURATION if a principal is malformed or has no key
+   * Logs in each configured principal.
+   *
+   * @throws NyalaException INVALID_CONFIGURATION if a principal is malformed or has no key in the
+   *     keytab
    */
   BalancerPrincipals(SiteConfiguration configuration) {
     String keytab = configuration.get(CoordinatorKeys.BALANCER_KEYTAB);
@@ -70,8 +73,9 @@ final class BalancerPrincipals {
 
   /**
    * Returns the Kerberos acceptor of the binary Thrift port. The acceptor refuses tickets for
-   * {@code HTTP/…} principals. If clients could use such tickets here, an eavesdropper could
-   * capture the first token of a SASL handshake and log in with it at the HTTP port.
+   * {@code HTTP/…} principals. If clients could use such tickets at the binary port, an
+   * eavesdropper could capture the first token of a SASL handshake and log in with that token at
+   * the HTTP port.
    */
   GssapiAcceptor saslAcceptor(KerberosLogin own, Set<QualityOfProtection> protections) {
     List<KerberosLogin> accepted =

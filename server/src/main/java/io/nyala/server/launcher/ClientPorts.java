@@ -88,7 +88,8 @@ final class ClientPorts implements AutoCloseable {
    * @param login the service's own Kerberos login
    * @param httpLogin the Kerberos login of the principal {@code HTTP/<host>}, for SPNEGO
    * @param tokens empty if delegation tokens are not accepted
-   * @param ingest writes the rows that clients post to the HTTP port; empty if that is turned off
+   * @param ingest writes the rows that clients post to the HTTP port; empty if row ingestion is
+   *     turned off
    * @throws NyalaException INVALID_CONFIGURATION if the configuration would not work or would be
    *     unsafe
    * @throws IOException if a port cannot be bound
@@ -162,7 +163,10 @@ final class ClientPorts implements AutoCloseable {
             + ThriftHttpKeys.PORT.name());
   }
 
-  /** Returns the port numbers by listener name: thrift, thrift-ldap and thrift-http. */
+  /**
+   * Returns the number of each open port, keyed by the name of its listener: thrift, thrift-ldap
+   * and thrift-http.
+   */
   Map<String, Integer> portNumbersByListener() {
     return listeners.stream()
         .collect(toUnmodifiableMap(ClientListener::name, ClientListener::port));
@@ -313,8 +317,8 @@ final class ClientPorts implements AutoCloseable {
   /**
    * Returns the login methods of the HTTP port.
    *
-   * @param kerberos creates the Kerberos login method. A caller that only validates the settings
-   *     passes a supplier of an empty Optional
+   * @param kerberos creates the Kerberos login method. The supplier returns empty if the caller
+   *     only validates the settings
    */
   private List<HttpScheme> authenticationSchemes(Supplier<Optional<HttpScheme>> kerberos) {
     List<HttpScheme> schemes = new ArrayList<>();

@@ -66,7 +66,10 @@ final class ClusterServices implements AutoCloseable {
   private final ExecutionServices execution;
   private final Drain drain;
   private final DrainAudit audit;
+
+  /** The discovery nodes that this coordinator will publish, according to its configuration. */
   private final List<ServerDiscovery.DiscoveryNode> plannedDiscoveryNodes;
+
   private final RegisteredCoordinator self;
   private final Deque<AutoCloseable> openComponents = new ConcurrentLinkedDeque<>();
   private final List<PublishedServer> publishedServers = new CopyOnWriteArrayList<>();
@@ -180,7 +183,9 @@ final class ClusterServices implements AutoCloseable {
     server.onRemoval(
         () -> {
           if (!drain.isDraining()) {
-            LOG.warn("The discovery node of this coordinator was removed, so it drains and stops");
+            LOG.warn(
+                "The discovery node of this coordinator was removed, so the coordinator drains"
+                    + " and stops");
             audit.recordDeregistration();
             drain.request(drainTimeout(), true, new DrainLog(LOG::info));
           }
@@ -200,14 +205,15 @@ final class ClusterServices implements AutoCloseable {
                   "coordinator", drain, drainTimeout(), audit, LOG::info)));
     } catch (IOException e) {
       LOG.error(
-          "Cannot create a socket in nyala.work.dir, so the command 'nyala drain' cannot reach this process",
+          "Cannot create a socket in nyala.work.dir, so the command 'nyala drain' cannot reach"
+              + " this process",
           e);
     }
   }
 
   /**
    * Removes the ZooKeeper nodes through which clients find this coordinator, and tells the other
-   * processes that it is draining. Does not block.
+   * processes that this coordinator is draining. Does not block.
    */
   void withdraw() {
     requireNonNull(registration).markDraining();
@@ -230,7 +236,7 @@ final class ClusterServices implements AutoCloseable {
   }
 
   /**
-   * Returns the suppliers of the data on the web interface's cluster overview: the coordinators,
+   * Returns the data sources for the cluster overview page of the web interface: the coordinators,
    * the executors and their usage, and the state of HDFS.
    */
   ClusterSources sourcesForOverview(CoordinatorStorage storage) {

@@ -144,7 +144,7 @@ public final class Coordinator implements AutoCloseable {
   private final Clock clock = Clock.systemUTC();
   private final long startedAtMillis = clock.millis();
 
-  /** The clock for timeouts that must not expire because the system clock jumps. */
+  /** The clock for timeouts that a jump of the system clock must not trigger. */
   private final Clock steadyClock = SteadyClock.create();
 
   private final Drain drain = new Drain();
@@ -154,7 +154,7 @@ public final class Coordinator implements AutoCloseable {
   /** The user name under which this service accesses HDFS. */
   private volatile String hdfsUser = "";
 
-  /** Whether HDFS is accessed as the user of each query, instead of as {@link #hdfsUser}. */
+  /** Whether HDFS is accessed as the user who runs each query, instead of as {@link #hdfsUser}. */
   private volatile boolean impersonatesHdfsUsers;
 
   /**
@@ -166,6 +166,7 @@ public final class Coordinator implements AutoCloseable {
   /** Writes the rows that clients post over HTTP; empty if row ingestion is disabled. */
   private Optional<RowIngest> rowIngest = Optional.empty();
 
+  /** The steps that a drain performs; null until startup has created them. */
   private Drain.@Nullable Work drainProcedure;
 
   private Coordinator(SiteConfiguration configuration) {
@@ -674,7 +675,8 @@ public final class Coordinator implements AutoCloseable {
 
   /**
    * Adds four fields to the status JSON: the number of waiting statements, the number of refused
-   * statements, the refresh method of the metastore cache, and the maximum staleness of that cache.
+   * statements, how the metastore cache is refreshed (by notifications or by expiry), and the
+   * maximum staleness of that cache.
    */
   private static Map<String, Object> withQueueAndCacheFields(
       Map<String, Object> status, OperationService operations, CoordinatorStorage storage) {

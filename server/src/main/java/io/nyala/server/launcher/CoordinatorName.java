@@ -24,7 +24,7 @@ final class CoordinatorName {
    * names.
    *
    * @throws IOException if the host name cannot be determined. There is no fallback to a default
-   *     name, because another coordinator could have the same default
+   *     name, because two coordinators could then have the same name
    */
   static String of(SiteConfiguration configuration) throws IOException {
     int port = configuration.get(CoordinatorKeys.THRIFT_PORT);

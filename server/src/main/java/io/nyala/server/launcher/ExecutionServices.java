@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 final class ExecutionServices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutionServices.class);
 
-  /** The total disk space for results is divided by this number to get the limit for one result. */
+  /**
+   * The total disk space for results is divided by this number to get the disk space that one
+   * result may use.
+   */
   private static final int DISK_PER_RESULT_DIVISOR = 10;
 
   /**
@@ -121,7 +124,7 @@ final class ExecutionServices implements AutoCloseable {
     return coordinator;
   }
 
-  /** Returns the plain query runner, which does not apply the limits of resource pools. */
+  /** Returns the underlying query runner, which does not apply the limits of resource pools. */
   DistributedQueryRunner runner() {
     return runner;
   }
@@ -141,9 +144,9 @@ final class ExecutionServices implements AutoCloseable {
   }
 
   /**
-   * Returns the description that this coordinator publishes in ZooKeeper, including the protocol
-   * versions that it speaks, the fingerprint of the key with which it signs access decisions, and
-   * the offset of its clock.
+   * Returns the description that this coordinator publishes in ZooKeeper, including the
+   * coordinator's protocol versions, the fingerprint of the key with which it signs access
+   * decisions, and the offset of its clock from ZooKeeper's clock.
    */
   ProcessInfo processInfo() {
     return processInfo;

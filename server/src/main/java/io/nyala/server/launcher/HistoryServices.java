@@ -52,8 +52,8 @@ final class HistoryServices implements AutoCloseable {
   }
 
   /**
-   * Returns the history directory, or empty if none is configured. Also reserves the directory, so
-   * that nobody can create a table there and read the statements of all users.
+   * Returns the history directory, or empty if none is configured. Also reserves the directory,
+   * because a user who created a table there could read the statements of all users.
    */
   private static Optional<HistoryDirectory> reserveDirectory(
       SiteConfiguration configuration, CoordinatorStorage storage) {
@@ -71,8 +71,8 @@ final class HistoryServices implements AutoCloseable {
   }
 
   /**
-   * Registers the system tables about queries and executors, and the SQL statement that {@link
-   * ReplayStatement} implements. Must be called before the first statement is compiled.
+   * Registers the system tables about queries and executors, and the statement SHOW REPLAY BUNDLE
+   * ({@link ReplayStatement}). Must be called before the first statement is compiled.
    */
   void addTo(QueryDriver statements, ExecutionServices execution) {
     new ReplayStatement(history, new Planner(), execution.runner()::executorCount)

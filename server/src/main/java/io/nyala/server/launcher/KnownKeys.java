@@ -114,7 +114,7 @@ final class KnownKeys {
     return SECTIONS;
   }
 
-  /** Returns the names of the processes that have keys, sorted. */
+  /** Returns the sorted names of the processes that read configuration keys. */
   static Set<String> processes() {
     Set<String> processes = new TreeSet<>();
     SECTIONS.forEach(section -> processes.addAll(section.processes()));

@@ -57,7 +57,10 @@ final class PoolServices implements AutoCloseable {
   private final ScheduledExecutorService refreshThread =
       Executors.newSingleThreadScheduledExecutor(DaemonThreads.namedFactory("nyala-pool-refresh"));
 
-  /** Whether the last refresh has failed. Used to log a persistent failure only once. */
+  /**
+   * Whether the last reload of the pool definitions has failed. Used to log a persistent failure
+   * only once.
+   */
   private volatile boolean isRefreshFailing;
 
   /**
@@ -112,7 +115,9 @@ final class PoolServices implements AutoCloseable {
 
   private void logRefreshFailure(RuntimeException failure) {
     if (!isRefreshFailing) {
-      LOG.warn("Cannot refresh the resource pools; they stay as they are: {}", failure.toString());
+      LOG.warn(
+          "Cannot refresh the resource pools; the current definitions stay in effect: {}",
+          failure.toString());
     }
     isRefreshFailing = true;
   }

@@ -17,14 +17,20 @@ import io.nyala.spi.config.SiteConfiguration;
 import io.nyala.storage.CoordinatorStorage;
 import java.time.Clock;
 
-/** Connects the scheduled queries to the other parts of a coordinator. */
+/**
+ * Connects the scheduler of recurring queries (scheduled queries) to the other parts of a
+ * coordinator.
+ */
 final class SchedulingServices {
   private final Schedules schedules;
   private final CoordinatorStorage storage;
   private final PolicyEnforcement policies;
   private final Clock clock;
 
-  /** Opens the stores of scheduled queries, and adds their tables to the catalog. */
+  /**
+   * Opens the stores of scheduled queries, and adds the system tables about scheduled queries to
+   * the catalog.
+   */
   SchedulingServices(
       SiteConfiguration configuration,
       CoordinatorStorage storage,

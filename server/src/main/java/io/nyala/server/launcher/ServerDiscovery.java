@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
  */
 record ServerDiscovery(SiteConfiguration configuration, ServicePrincipal principal) {
   /**
-   * The version in the names of the nodes. Hive's command {@code hiveserver2 --deregister} uses
-   * this version to select the nodes that it removes.
+   * The Hive version that appears in the names of the nodes. Hive's command {@code hiveserver2
+   * --deregister} uses this version to select the nodes that it removes.
    */
   private static final String HIVE_VERSION = "4.0.1";
 

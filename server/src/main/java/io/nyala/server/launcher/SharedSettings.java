@@ -14,8 +14,9 @@ import java.util.TreeMap;
 
 /**
  * Collects the settings that all coordinators of a cluster must have in common, so that a starting
- * coordinator can be compared with the running ones. Some of the settings are published in
- * discovery nodes, the ZooKeeper nodes through which JDBC drivers find a coordinator.
+ * coordinator can compare its settings with those of the running coordinators. Some of the settings
+ * are published in discovery nodes, the ZooKeeper nodes through which JDBC drivers find a
+ * coordinator.
  */
 final class SharedSettings {
   /**
@@ -50,8 +51,8 @@ final class SharedSettings {
   }
 
   /**
-   * Returns the shared settings by name. The name of a setting that is published to clients in
-   * ZooKeeper begins with the ZooKeeper namespace in which it is published.
+   * Returns the shared settings by name. If a setting is published in a discovery node, its name
+   * has that node's namespace (parent node) as a prefix.
    */
   static Map<String, String> of(
       SiteConfiguration configuration, List<ServerDiscovery.DiscoveryNode> nodes) {

@@ -55,8 +55,8 @@ public final class StartRules {
   }
 
   /**
-   * Returns one line for each table directory that other users can read directly in HDFS. The list
-   * is empty if {@code nyala.warehouse.check} is {@code off}.
+   * Returns one description for each table directory that users other than the service user can
+   * read directly in HDFS. The list is empty if {@code nyala.warehouse.check} is {@code off}.
    *
    * @throws io.nyala.spi.error.NyalaException if such a directory exists and {@code
    *     nyala.warehouse.check} is {@code refuse}

@@ -12,6 +12,7 @@ import javax.security.sasl.SaslException;
  * are encoded in Base64.
  */
 record TokenLogins(DelegationTokens tokens) implements DigestAcceptor.TokenLookup {
+  /** Finds one property of the token that has the given identifier. */
   private interface Lookup<T> {
     T find(byte[] identifier);
   }

@@ -31,19 +31,25 @@ final class WarehouseCheck {
           "nyala.warehouse.check",
           "warn",
           List.of("warn", "refuse", "off"),
-          "What the coordinator does at startup if users other than the service user can read the directories of databases and tables directly in HDFS. Such reads bypass the access policies. 'warn' reports the directories in the log and in the HTTP status, 'refuse' aborts the startup, and 'off' skips the check.");
+          "What the coordinator does at startup if users other than the service user can read the"
+              + " directories of databases and tables directly in HDFS. Such reads bypass the"
+              + " access policies. 'warn' reports the directories in the log and in the HTTP"
+              + " status, 'refuse' aborts the startup, and 'off' skips the check.");
 
   static final ConfigKey<String> TRUSTED_GROUPS =
       ConfigKey.string(
           "nyala.warehouse.trusted.groups",
           "hadoop,hive",
-          "Comma-separated HDFS groups that may access the directories of databases and tables. These groups should contain only service accounts.");
+          "Comma-separated HDFS groups that may access the directories of databases and tables."
+              + " These groups should contain only service accounts.");
 
   static final ConfigKey<String> PUBLIC_DIRECTORIES =
       ConfigKey.string(
           "nyala.warehouse.public.directories",
           "",
-          "Directories, comma-separated, whose files other users may read. The check at startup (nyala.warehouse.check) skips the tables in these directories, unless the tables are also in the directory of a database.");
+          "Directories, comma-separated, whose files other users may read. The check at startup"
+              + " (nyala.warehouse.check) skips the tables in these directories, unless the"
+              + " tables are also in the directory of a database.");
 
   private static final Logger LOG = LoggerFactory.getLogger(WarehouseCheck.class);
   private static final List<String> WAREHOUSE_DIRECTORY_KEYS =
@@ -55,8 +61,8 @@ final class WarehouseCheck {
   private static final int MAX_DATABASES = 1_000;
 
   /**
-   * Maximum number of tables that are checked individually. Only tables outside of all database
-   * directories get an individual check. Each check costs two calls to the NameNode.
+   * Maximum number of tables that are checked individually. A table is checked individually only if
+   * it is stored outside of all database directories. Each check costs two calls to the NameNode.
    */
   private static final int MAX_TABLES = 10_000;
 
@@ -101,7 +107,10 @@ final class WarehouseCheck {
     }
   }
 
-  /** Runs the check on the calling thread, and returns one line for each exposed directory. */
+  /**
+   * Runs the check on the calling thread, and returns a one-line description of each exposed
+   * directory.
+   */
   static List<String> run(
       SiteConfiguration configuration, CoordinatorStorage storage, String serviceUser) {
     DirectoryExposure exposure =
@@ -131,7 +140,8 @@ final class WarehouseCheck {
               + serviceUser
               + " can read files of tables directly in HDFS, bypassing all access policies: "
               + String.join("; ", exposedDirectories)
-              + ". Restrict the permissions of the directories (hdfs dfs -chmod 700). To accept this access instead, set "
+              + ". Restrict the permissions of the directories (hdfs dfs -chmod 700). To accept"
+              + " this access instead, set "
               + MODE.name()
               + " to warn, add the groups to "
               + TRUSTED_GROUPS.name()

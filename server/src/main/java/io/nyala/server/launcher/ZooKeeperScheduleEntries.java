@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores data about scheduled queries in ZooKeeper, as named text entries. The store is opened at
- * the first call that needs it. Opening fails if ZooKeeper's permissions cannot limit access to the
- * entries to coordinators. In that case scheduled queries fail, but the coordinator starts and
- * serves all other statements.
+ * the first call that needs it. Opening fails if ZooKeeper's ACLs cannot ensure that only
+ * coordinators access the entries. In that case scheduled queries fail, but the coordinator starts
+ * and serves all other statements.
  */
 final class ZooKeeperScheduleEntries implements ScheduleEntries {
   private final ZooKeeperConnection connection;

@@ -13,9 +13,9 @@ import java.util.OptionalLong;
  * Stores the valid delegation tokens in ZooKeeper. For each token, the store keeps an identifying
  * hash and the expiry time. The token's secret is not stored.
  *
- * <p>The tokens of one owner are the children of one node. ZooKeeper reports the number of a node's
- * children, so an owner's tokens can be counted without listing them. This layout also keeps each
- * list of children below ZooKeeper's response size limit.
+ * <p>Each token owner has one ZooKeeper node, whose children are that owner's tokens. ZooKeeper
+ * reports the number of a node's children, so an owner's tokens can be counted without listing
+ * them. This layout also keeps each list of children below ZooKeeper's response size limit.
  */
 final class ZooKeeperTokenStore implements DelegationTokens.TokenStore {
   /** Minimum time between two sweeps. A sweep removes the expired tokens of all owners. */

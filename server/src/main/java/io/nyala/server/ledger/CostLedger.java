@@ -23,16 +23,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the costs (resource usage) of the whole cluster by resource pool, user and day. This
- * coordinator periodically stores its own totals in a directory that all coordinators share. A
- * reader gets the stored totals of the other coordinators, and the current totals of this
- * coordinator. Thread-safe.
+ * coordinator periodically stores its own totals in a directory that all coordinators share. A read
+ * of the ledger combines the stored totals of the other coordinators with the current, in-memory
+ * totals of this coordinator. Thread-safe.
  */
 public final class CostLedger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CostLedger.class);
 
   /**
    * How long {@link #save} waits for the cost reports of executors. A report that arrives later is
-   * stored by the next call.
+   * stored by the next save.
    */
   private static final long EXECUTOR_WAIT_MILLIS = 2_000;
 
@@ -116,8 +116,8 @@ public final class CostLedger implements AutoCloseable {
   }
 
   /**
-   * Returns the rows of all users from {@code firstDay} on. The caller must hide the rows that the
-   * reader may not see. Blocks.
+   * Returns the ledger rows of all users from {@code firstDay} on. The caller must remove the rows
+   * that the requesting user may not see. Blocks while it reads files.
    *
    * @throws NyalaException STORAGE_ERROR if the stored rows cannot be read
    */

@@ -16,8 +16,9 @@ import java.util.function.Function;
 
 /**
  * Serves the sums of the cost ledger for the web page "Costs". Administrators see all rows. Other
- * users see only their own costs. Even their own costs are hidden for statements on tables with row
- * filters, masks or hidden columns, because a cost could reveal how much data is hidden.
+ * users see only their own costs. These users do not see the costs of their statements on tables
+ * with row filters, masks or hidden columns, because such a cost could reveal how much data is
+ * hidden.
  */
 public final class CostRoutes {
   private static final int DEFAULT_DAYS = 7;
@@ -30,8 +31,8 @@ public final class CostRoutes {
   public record CostSum(String name, long statements, Cost cost) {}
 
   /**
-   * The costs that the page shows, grouped in four ways. The overhead of coordinators and executors
-   * is included only in {@code categories}.
+   * The costs that the page shows, summed by category, by resource pool, by user and by day. The
+   * overhead of coordinators and executors is included only in {@code categories}.
    */
   public record CostSummary(
       List<CostSum> categories, List<CostSum> pools, List<CostSum> users, List<CostSum> days) {}

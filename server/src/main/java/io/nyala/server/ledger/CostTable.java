@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the cost ledger as the table {@code sys.costs}. */
+/**
+ * Shows the cost ledger as the table {@code sys.costs}. The ledger records the cluster's resource
+ * usage by day, resource pool and user.
+ */
 public final class CostTable {
   public static final String NAME = "costs";
 
@@ -73,7 +76,10 @@ public final class CostTable {
         : key -> CostRoutes.isVisibleTo(reader.user(), key);
   }
 
-  /** Returns the selected rows. Each line has only the given columns, to keep the scan small. */
+  /**
+   * Returns each selected ledger row as one line of JSON. A line has only the given columns, to
+   * keep the scan small.
+   */
   static List<String> jsonLines(
       CostLedger ledger, Predicate<LedgerKey> isSelected, Set<String> columns) {
     return ledger.rowsSince(ledger.firstKeptDay()).entrySet().stream()
@@ -86,9 +92,10 @@ public final class CostTable {
   private static Map<String, @Nullable Object> row(
       LedgerKey key, LedgerAmount amount, Set<String> columns) {
     boolean isOverhead = key.category() != LedgerKey.Category.USER;
-    // Never show a negative cost. A day's overhead can be negative. Running work counts as overhead
-    // at first, and is subtracted when it is charged to its user. The subtraction falls on the next
-    // day for work that was running at midnight.
+    // Never show a negative cost. A day's overhead can be negative. Overhead is resource usage that
+    // belongs to no user. The cost of running work counts as overhead at first, and is subtracted
+    // from the overhead when it is charged to a user. The subtraction falls on the next day for
+    // work that was running at midnight.
     Cost cost = amount.cost().max(Cost.ZERO);
     Map<String, @Nullable Object> row = new LinkedHashMap<>();
     row.put("day", key.day().toString());

@@ -5,14 +5,18 @@ import io.nyala.spi.config.SiteConfiguration;
 import java.time.Duration;
 import java.util.List;
 
-/** The settings of the cost ledger. The configuration keys below describe each setting. */
+/**
+ * The settings of the cost ledger, which records the cluster's resource usage by day, resource pool
+ * and user. The configuration keys below describe each setting.
+ */
 public record LedgerConfig(String directory, Duration interval, int retentionDays) {
   private static final ConfigKey<String> DIRECTORY =
       ConfigKey.string(
           "nyala.costs.directory",
           ".nyala/costs",
           "Directory in HDFS for the cost ledger (sys.costs). A relative path starts at the service"
-              + " user's home directory. All coordinators of a cluster must use the same directory.");
+              + " user's home directory. All coordinators of a cluster must use the same"
+              + " directory.");
 
   private static final ConfigKey<Long> INTERVAL =
       ConfigKey.longInteger(
@@ -21,7 +25,8 @@ public record LedgerConfig(String directory, Duration interval, int retentionDay
           100,
           3_600_000,
           "ms",
-          "How often a coordinator stores its part of the cost ledger. Other coordinators see a cost"
+          "How often a coordinator stores its part of the cost ledger. Other coordinators see a"
+              + " cost"
               + " after this time. A coordinator that crashes loses the costs of one interval.");
 
   private static final ConfigKey<Integer> RETENTION_DAYS =

@@ -25,8 +25,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes the files of the cost ledger. Methods block. Thread-safe, but only one thread at
- * a time may write.
+ * Reads and writes the files of the cost ledger, which records the cluster's resource usage. The
+ * methods block on file I/O. Thread-safe, but only one thread at a time may write.
  *
  * <p>Each coordinator process has one file per day, named {@code <day>_<process>_<revision>.json}.
  * The file holds the totals of that process for the whole day so far. To update the totals, the

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Converts the ledger rows of one day to a JSON document and back. A reader ignores unknown fields
- * and categories, so a later release can add fields and categories without changing the format
- * version.
+ * Converts one day's rows of the cost ledger (the record of the cluster's resource usage) to a JSON
+ * document and back. A reader ignores unknown fields and categories, so a later release can add
+ * fields and categories without changing the format version.
  */
 final class LedgerFormat {
   private static final int VERSION = 1;
@@ -67,7 +67,7 @@ final class LedgerFormat {
     }
     if (document.path("version").asInt() != VERSION) {
       throw new IOException(
-          "a file of %s has format version %s, but this coordinator reads only version %d; upgrade it"
+          "a file of %s has format version %s, but this coordinator reads only version %d; upgrade this coordinator"
               .formatted(day, document.path("version").asText(), VERSION));
     }
     Map<LedgerKey, LedgerAmount> rows = new HashMap<>();

@@ -45,8 +45,8 @@ public final class LineageCapture {
 
   /**
    * Gives the lineage of a write to the listener. Does nothing if the analysis has no write
-   * destination. That is the case for the server's internal queries that gather statistics or copy
-   * the files of a table.
+   * destination. The server's internal queries that gather statistics or copy the files of a table
+   * have no such destination.
    */
   public static void reportWrite(
       Analysis analysis, DistributedPlan plan, ExecutionListener listener) {

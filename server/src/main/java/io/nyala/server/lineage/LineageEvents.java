@@ -31,7 +31,7 @@ public final class LineageEvents implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LineageEvents.class);
 
   /**
-   * The maximum number of published characters of a statement's text; the audit log has the same
+   * At most this many characters of a statement's text are published; the audit log has the same
    * limit.
    */
   private static final int MAX_TEXT_LENGTH = 4_096;
@@ -96,7 +96,8 @@ public final class LineageEvents implements AutoCloseable {
     Logger logger = LoggerFactory.getLogger(name);
     if (configuration.get(key) && !logger.isInfoEnabled()) {
       LOG.warn(
-          "{} is true, but the lines are discarded. Add the logger {} with level INFO to log4j2.xml",
+          "{} is true, but the lineage log lines are discarded. Add the logger {} with level INFO"
+              + " to log4j2.xml",
           key.name(),
           name);
     }
@@ -125,8 +126,8 @@ public final class LineageEvents implements AutoCloseable {
     private final WatchedStatement statement;
 
     /**
-     * The lineage of each query or write of the statement. A set, because a statement that is
-     * planned again or writes in batches reports the same lineage repeatedly.
+     * The lineage of each query or write of the statement. This is a set, because a statement that
+     * is planned again or writes in batches reports the same lineage repeatedly.
      */
     @GuardedBy("this")
     private final Set<StatementLineage> lineageParts = new LinkedHashSet<>();

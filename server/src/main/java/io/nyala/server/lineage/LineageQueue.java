@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers lineage to one destination, in order and on a thread of its own. A statement never waits
- * for the destination: if the queue is full, the event is lost. Thread-safe.
+ * Delivers lineage events (which tables and columns a statement reads and writes) to one
+ * destination, in order and on a dedicated thread. A statement never waits for the destination: if
+ * the queue is full, the event is lost. Thread-safe.
  */
 public final class LineageQueue implements AutoCloseable {
   static final int CAPACITY = 2_000;
@@ -73,7 +74,8 @@ public final class LineageQueue implements AutoCloseable {
     long now = System.nanoTime();
     long next = nextWarningNanos.get();
     if (now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
-      LOG.warn("Lineage events for {} are lost, {} so far; {}", name, lostEvents.sum(), reason);
+      LOG.warn(
+          "Lineage events for {} are being lost ({} so far); {}", name, lostEvents.sum(), reason);
     }
   }
 

@@ -67,7 +67,7 @@ final class OpenLineageEndpoint {
     }
     if (url.getRawUserInfo() != null) {
       throw invalidConfigurationError(
-          key, "contains a login; use " + LineageKeys.OPENLINEAGE_TOKEN_FILE.name());
+          key, "contains a login; instead use " + LineageKeys.OPENLINEAGE_TOKEN_FILE.name());
     }
     if (!isHttps && !Loopback.isLoopbackHost(url.getHost())) {
       throw invalidConfigurationError(

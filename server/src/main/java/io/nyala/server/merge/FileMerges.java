@@ -45,7 +45,8 @@ public final class FileMerges {
 
   /**
    * The number of small files that a partition must have before it is merged because of {@link
-   * #AUTO_MERGE_PROPERTY}, or after a batch of a continuous writer such as LAND.
+   * #AUTO_MERGE_PROPERTY}, or after a batch of a continuous writer such as the LAND statement,
+   * which copies Kafka records into a table.
    */
   private static final int AUTO_MERGE_MIN_FILES = 10;
 
@@ -98,7 +99,7 @@ public final class FileMerges {
             });
   }
 
-  /** Returns an action that merges the files of the named partitions for CONCATENATE. */
+  /** Returns an action that executes CONCATENATE by merging the files of the given partitions. */
   public Consumer<CancellationToken> concatenateAction(
       StatementContext context, TableSnapshot table, List<String> partitions) {
     MergeRequest request =
@@ -178,7 +179,7 @@ public final class FileMerges {
   /**
    * Merges the small files of a series of writes, such as the batches of a LAND statement. Only the
    * partitions that the latest write has touched are merged. Only files of this series are merged.
-   * The method is therefore safe even for an external table to which other programs also write.
+   * This method is therefore safe even for an external table to which other programs also write.
    *
    * @param namePart a substring that identifies the files of the series; it occurs in the query id
    *     of each write, and thus in the file names

@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * Provides the catalog contents for the metadata calls of HiveServer2's Thrift protocol, such as
  * GetTables. Results are not filtered by access privileges; the caller must remove the objects that
- * the user may not see. Thread-safe; may block on the metastore and throw METASTORE_ERROR.
+ * the user may not see. Thread-safe. The methods may block while they call the metastore, and may
+ * throw METASTORE_ERROR.
  */
 public interface CatalogListing {
   /** Returns the names of all databases, sorted. */

@@ -13,8 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the primary and foreign keys of tables for one metadata call. Leaves out a key completely
- * if the user may not see one of its columns; a partial key would reveal that hidden columns exist.
+ * Lists the primary and foreign keys of tables for one metadata call of the Thrift protocol, such
+ * as GetPrimaryKeys. Leaves out a key completely if the user may not see one of its columns; a
+ * partial key would reveal that hidden columns exist.
  */
 final class KeyConstraintListing {
   private final CatalogListing catalog;
@@ -91,9 +92,9 @@ final class KeyConstraintListing {
   /**
    * Returns the tables that have a foreign key to {@code parent}.
    *
-   * <p>Leaves out a permanent table if the session has a temporary table of the same name. The
-   * caller would resolve that name to the temporary table, and skip the access check, because
-   * temporary tables need none.
+   * <p>Leaves out a permanent table if the session has a temporary table of the same name.
+   * Otherwise the caller would resolve that name to the temporary table, and would skip the access
+   * check, because temporary tables need no such check.
    */
   private List<TableName> tablesReferencing(TableName parent) {
     return catalog.tablesReferencing(parent).stream()

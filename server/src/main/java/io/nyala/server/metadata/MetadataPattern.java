@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  *       separates alternatives.
  *   <li>Patterns for columns and functions are Java regular expressions with JDBC's wildcards
  *       added: {@code %} matches any run of characters, and {@code _} matches one character. The
- *       pattern is also tried as a plain JDBC pattern, without regular expression syntax. This is
- *       needed because tools pass names such as {@code a+b} without escaping the {@code +}.
+ *       pattern is also tried as a plain JDBC pattern, without regular expression syntax. The
+ *       second attempt is needed because tools pass names such as {@code a+b} without escaping the
+ *       {@code +}.
  * </ul>
  *
  * <p>A backslash makes {@code %} and {@code _} match themselves. Matching never takes exponential

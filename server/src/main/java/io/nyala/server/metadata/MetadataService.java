@@ -97,7 +97,7 @@ public final class MetadataService {
     return buildResult(MetadataResultSchemas.TYPE_INFO, rows);
   }
 
-  /** Answers GetCatalogs. The result is always empty. */
+  /** Answers the call GetCatalogs. The result is always empty. */
   public MetadataResult catalogs() {
     return buildResult(
         MetadataResultSchemas.CATALOGS, new RowBatchBuilder(MetadataResultSchemas.CATALOGS));

@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the catalog listing from the metastore. Thread-safe. */
+/**
+ * Reads the databases, tables and constraints for Thrift metadata calls such as GetTables from the
+ * metastore. Thread-safe.
+ */
 public final class MetastoreListing implements CatalogListing {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreListing.class);
 
@@ -54,9 +57,9 @@ public final class MetastoreListing implements CatalogListing {
   }
 
   /**
-   * Runs a lookup, and returns {@code fallback} if the server behind a remote database fails. Tools
-   * list the tables of all databases with one call, and one unavailable server must not fail that
-   * call.
+   * Runs a lookup, and returns {@code fallback} if the database is a remote database (one whose
+   * tables another server provides) and that server fails. Tools list the tables of all databases
+   * with one call, and one unavailable server must not fail that call.
    */
   private <T> T lookUpOrFallBack(String database, Supplier<T> lookup, T fallback) {
     try {

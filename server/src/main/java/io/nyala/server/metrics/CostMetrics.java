@@ -9,10 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Maintains the Prometheus metrics of the costs that this coordinator has charged to each resource
- * pool. The bytes read and written are deliberately not exported. The sums include statements on
- * tables in which access policies hide data, and a byte count would reveal the size of such a
- * table. Thread-safe.
+ * Maintains the Prometheus metrics of the costs (resource usage) that this coordinator has charged
+ * to each resource pool. The bytes read and written are deliberately not exported. They would
+ * include statements on tables in which access policies hide data, and would reveal the size of
+ * such a table. Thread-safe.
  */
 final class CostMetrics {
   private final PoolLabels labels;

@@ -23,8 +23,9 @@ import java.util.function.ToLongFunction;
 
 /**
  * Publishes the resource usage of the executors through the coordinator, because executors have no
- * HTTP port. Each Prometheus scrape sends a request to every executor. For an executor that does
- * not answer in time, only {@code nyala_executor_up} is published, with the value 0.
+ * HTTP port. For each Prometheus scrape, the coordinator sends a request to every executor. For an
+ * executor that does not answer in time, only {@code nyala_executor_up} is published, with the
+ * value 0.
  */
 final class ExecutorMetrics implements MultiCollector {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

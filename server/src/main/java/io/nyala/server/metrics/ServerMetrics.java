@@ -151,7 +151,8 @@ public final class ServerMetrics {
   }
 
   /**
-   * Writes all metrics. Waits up to two seconds for the executors.
+   * Returns the current values of all metrics as an HTTP response. Waits up to two seconds for the
+   * executors to report their usage.
    *
    * @param accept the request's header {@code Accept}, which chooses the format
    */

@@ -39,9 +39,9 @@ final class BackgroundCompilations {
   }
 
   /**
-   * Completes {@link Operation#whenAllowedToCompile} when the session's previous statement is
-   * compiled. Without the wait, a later SET or USE could change the meaning of the previous
-   * statement, and one session could occupy many threads.
+   * Completes {@link Operation#whenAllowedToCompile} when the session's previous statement has been
+   * compiled. If the operation did not wait for that compilation, a later SET or USE could change
+   * the meaning of the previous statement, and one session could occupy many threads.
    *
    * <p>KILL QUERY does not wait, because the user may want to kill the statement that is still
    * being compiled. A cancellation ends the wait.
@@ -106,9 +106,9 @@ final class BackgroundCompilations {
   }
 
   /**
-   * Returns a future that completes with the event, or after the timeout. After completion, neither
-   * {@code event} nor the timer keeps a reference to the returned future. Calling this method many
-   * times for the same event therefore does not leak memory.
+   * Returns a future that completes when {@code event} completes, or when the timeout expires.
+   * After completion, neither {@code event} nor the timer keeps a reference to the returned future.
+   * Calling this method many times for the same event therefore does not leak memory.
    */
   static CompletableFuture<Object> eventOrTimeout(CompletableFuture<?> event, Duration timeout) {
     if (event.isDone()) {
@@ -149,7 +149,8 @@ final class BackgroundCompilations {
       throw new NyalaException(ErrorCode.CANCELED, "The server is stopping", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException(
-          "A compilation's future completed exceptionally. It must complete normally and hold any compilation error as its value",
+          "A compilation's future completed exceptionally. It must complete normally and hold any"
+              + " compilation error as its value",
           e);
     }
   }

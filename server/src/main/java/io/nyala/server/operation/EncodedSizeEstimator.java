@@ -72,8 +72,9 @@ final class EncodedSizeEstimator {
   }
 
   /**
-   * Estimates the size of a nested value, or of one of its parts, when it is printed as JSON. The
-   * estimate uses the actual length of strings, and an upper bound for other scalar values.
+   * Estimates the size of a nested value, or of one of its elements or fields, when it is printed
+   * as JSON. The estimate uses the actual length of strings, and an upper bound for other scalar
+   * values.
    */
   private static long encodedBytes(DataType type, VectorView view, int position) {
     if (view.isNull(position)) {

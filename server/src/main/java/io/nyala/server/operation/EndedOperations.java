@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * Limits the memory of operations (statements) that have ended, but that their clients have not
  * closed yet. The operations are grouped by session. The size of an operation is measured in
- * characters of retained text. Without a bound, a client that never closes anything would fill the
- * heap with statement texts, logs and unread rows.
+ * characters of retained text. Without a limit, a client that never closes its operations would
+ * fill the heap with statement texts, logs and unread rows.
  *
  * <ul>
  *   <li>If one session exceeds its limit, its oldest operations are closed.

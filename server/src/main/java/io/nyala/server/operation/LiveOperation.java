@@ -6,16 +6,14 @@ import io.nyala.server.watch.LiveStatement;
 import java.util.Map;
 
 /**
- * Shows the state of an operation to observers, such as the query history.
+ * Exposes the current state of an operation (a statement that a client has submitted) to observers,
+ * such as the query history.
  *
  * @param statementSettings the session's settings with the overrides of the statement
  */
 record LiveOperation(Operation operation, SessionSettings statementSettings)
     implements LiveStatement {
-  /**
-   * The standard key under which a JDBC client passes its application's name to {@code
-   * Connection.setClientInfo}.
-   */
+  /** Returns the id of the session that runs the statement. */
   @Override
   public String sessionId() {
     return operation.session().sessionId();

@@ -79,7 +79,10 @@ public final class Operation {
   private volatile QueryProgress progress = new QueryProgress(List.of());
   private volatile @Nullable QueryProfile profile;
   private volatile long modifiedRows = -1;
+
+  /** Receives the statement's events for metrics, lineage and the query history. */
   private volatile StatementWatch observer = StatementWatch.NONE;
+
   private volatile @Nullable StatementWorkload workload;
   private volatile @Nullable StatementCost cost;
 
@@ -116,6 +119,7 @@ public final class Operation {
   @GuardedBy("fetchLock")
   private int lastFetchCallNumber;
 
+  /** Index of the first log line that the next fetch of the log returns. */
   @GuardedBy("fetchLock")
   private int nextLogLine;
 
@@ -151,9 +155,9 @@ public final class Operation {
 
   /**
    * Sets a callback that runs when the operation is about to fail, before any client can see the
-   * error. The callback receives the error and returns the error to report. Writes use this
-   * callback to store their failure where other coordinators can read it, so that all coordinators
-   * report the same outcome.
+   * error. The callback receives the error and returns the error to report. Statements that write
+   * data use this callback to store their failure where other coordinators can read it, so that all
+   * coordinators report the same outcome.
    */
   public void setFailureInterceptor(UnaryOperator<NyalaException> function) {
     stateMachine.setFailureInterceptor(function);
@@ -206,7 +210,10 @@ public final class Operation {
     return arrivedFetchCount.incrementAndGet();
   }
 
-  /** Returns whether no fetch of rows has arrived after the one with the given number. */
+  /**
+   * Returns whether the fetch request with the given arrival number is the most recent request for
+   * rows.
+   */
   public boolean isLatestFetch(long arrivalNumber) {
     return arrivedFetchCount.get() == arrivalNumber;
   }
@@ -314,12 +321,15 @@ public final class Operation {
     workload = new StatementWorkload(pools, session.poolRequest(settings), statement, log::warn);
   }
 
-  /** Starts to measure the operation's cost. Call this method after {@link #selectPool}. */
+  /**
+   * Starts to measure the operation's cost (its resource usage). Call this method after {@link
+   * #selectPool}.
+   */
   void startMeter(CoordinatorCosts costs) {
     cost = costs.open(session.identity().user(), workload(), cancellation);
   }
 
-  /** Returns the meter to which the operation's work is charged. */
+  /** Returns the meter that measures the resource usage of the operation's work. */
   public CostMeter meter() {
     StatementCost current = cost;
     return current == null ? CostMeter.NONE : current.meter();

@@ -50,9 +50,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OperationService.class);
 
   /**
-   * The maximum heap size in bytes is divided by this number. The result is the number of
-   * characters of text that may be kept for operations that have ended but are not closed yet; see
-   * {@link EndedOperations}.
+   * Limits the text that is kept for operations that have ended but are not closed yet. The limit,
+   * in characters, is the maximum heap size in bytes divided by this number; see {@link
+   * EndedOperations}.
    */
   private static final int RETAINED_TEXT_HEAP_DIVISOR = 16;
 
@@ -74,7 +74,10 @@ public final class OperationService implements RunningQueries, AutoCloseable {
   private final StatementCompilerAndRunner statementRunner;
   private final OperationStopper stopper = new OperationStopper();
 
-  /** Creates a service whose resource pools never change, and whose costs are not stored. */
+  /**
+   * Creates a service whose resource pools never change, and which does not store the costs
+   * (resource usage) of its statements.
+   */
   public OperationService(
       SqlCompiler compiler, OperationLimits limits, ResultMemory resultMemory, Clock clock) {
     this(
@@ -153,9 +156,9 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   /**
    * Compiles a statement, then runs it on a thread of the {@link StatementScheduler}. A
-   * cancellation interrupts the compilation. An asynchronous request normally waits for the
-   * compilation for at most {@link OperationLimits#handleDelay}. If the compilation fails after
-   * this method has returned, the operation fails with that error.
+   * cancellation interrupts the compilation. For an asynchronous request, this method normally
+   * waits no longer than {@link OperationLimits#handleDelay} for the compilation. If the
+   * compilation fails after this method has returned, the operation fails with that error.
    *
    * @return the new operation; for a retried request, the operation of the first request
    * @throws NyalaException if a setting is refused, if the statement does not compile, or if the
@@ -237,7 +240,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
       Operation originalOperation = retriedStatements.findOrRegister(request, operation);
       if (originalOperation != operation) {
         LOG.info(
-            "the client has retried its request for query {}; returning the existing operation instead of running the statement again",
+            "the client has retried its request for query {}; returning the existing operation"
+                + " instead of running the statement again",
             originalOperation.queryId());
         return originalOperation;
       }
@@ -318,8 +322,7 @@ public final class OperationService implements RunningQueries, AutoCloseable {
 
   /**
    * Compiles and runs a statement that {@link #adopt} has registered. Returns without waiting. This
-   * method throws no error. Instead, an error is stored in the operation, which then counts as
-   * failed.
+   * method never throws. If an error occurs, the operation fails with that error.
    */
   public void begin(
       Operation operation,
@@ -373,8 +376,8 @@ public final class OperationService implements RunningQueries, AutoCloseable {
    * operation. An asynchronous request is answered when the handle is ready. A synchronous request
    * is answered when the statement has rows or has ended.
    *
-   * @param executor runs the check whether a slowly compiling statement will return rows, which the
-   *     handle must state
+   * @param executor predicts whether a statement that is still being compiled will return rows; the
+   *     handle contains a flag for this
    */
   public CompletableFuture<Operation> whenReplyIsReady(
       Operation operation, StatementRequest request, Executor executor) {

@@ -14,12 +14,15 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Stops operations that are cancelled or have run into their timeout. Thread-safe. */
+/**
+ * Stops operations (statements and metadata calls) that are cancelled or have exceeded their time
+ * limit. Thread-safe.
+ */
 final class OperationStopper implements AutoCloseable {
   /**
-   * A statement cannot be stopped in the middle of a catalog change. This is how long the server
-   * waits for such a change to end after a cancellation. After this time the client gets an error,
-   * although the change may still complete.
+   * How long the server waits for a catalog change to end after a cancellation. A statement cannot
+   * be stopped in the middle of such a change. After this time the client gets an error, although
+   * the change may still complete.
    */
   private static final long UNSTOPPABLE_CHANGE_WAIT_MILLIS = 800;
 

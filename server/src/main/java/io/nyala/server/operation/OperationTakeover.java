@@ -13,7 +13,8 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>The caller is authenticated.
- *   <li>The handle is authentic, although the client may already have closed its operation.
+ *   <li>The operation handle has a valid signature. The client may nevertheless have closed that
+ *       operation already.
  *   <li>This coordinator owns the session.
  * </ul>
  *

@@ -53,7 +53,7 @@ public final class OperationTakeovers {
    * Continues an operation of a session that this coordinator has taken over.
    *
    * @param id a handle that the session's {@link OperationHandleSigner} has verified
-   * @throws NyalaException TAKEOVER_FAILED if nothing can continue the operation
+   * @throws NyalaException TAKEOVER_FAILED if no handler can continue the operation
    */
   public Operation takeOver(
       Session session, HandleId id, byte[] encryptedTakeoverData, TakeoverCall call) {
@@ -73,8 +73,9 @@ public final class OperationTakeovers {
                   "The session has moved to another coordinator, which cannot continue the"
                       + " operation "
                       + id
-                      + ". The session is still open. Repeat a query or a metadata call; check the"
-                      + " effect of any other statement first."));
+                      + ". The session is still open. A query or a metadata call can simply be"
+                      + " repeated. Before you repeat any other statement, check whether it took"
+                      + " effect."));
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Keeps a record of the statements that ended most recently, even after their clients closed them.
- * Takes a few megabytes at most. Thread-safe.
+ * The records use at most a few megabytes of memory. Thread-safe.
  */
 public final class QueryJournal {
   private static final int MAX_RECORDS = 500;

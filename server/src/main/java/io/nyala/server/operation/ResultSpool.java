@@ -104,7 +104,7 @@ public final class ResultSpool implements ResultConsumer {
   @GuardedBy("lock")
   private OptionalLong stallStartNanos = OptionalLong.empty();
 
-  /** Whether the waiting producer has found no disk space for its batch. */
+  /** Whether the producer waits because its batch fits neither in memory nor on disk. */
   @GuardedBy("lock")
   private boolean isWaitingWithFullDisk;
 
@@ -239,10 +239,10 @@ public final class ResultSpool implements ResultConsumer {
   }
 
   /**
-   * Postpones the hashing of rows until the buffer is full, so that a small result is never hashed.
-   * Call this method before the producer starts, and only if no other coordinator can continue the
-   * result. The client must not fetch until {@code onRowsReady} is called or the result is
-   * complete.
+   * Postpones the hashing of rows until the buffer is full, so that the rows of a small result are
+   * never hashed. Call this method before the producer starts, and only if no other coordinator can
+   * continue the result. The client must not fetch until {@code onRowsReady} is called or the
+   * result is complete.
    */
   void hashOnlyWhenFull() {
     postponesHashes = true;
@@ -421,9 +421,10 @@ public final class ResultSpool implements ResultConsumer {
   }
 
   /**
-   * Checks whether the producer's waits for the client add up to the timeout for slow clients. If
-   * so, the producer writes rows to disk from now on instead of waiting. The waits are added up
-   * because a client that occasionally fetches a few rows keeps each single wait below the timeout.
+   * Checks whether the total time that the producer has waited for the client has reached the
+   * timeout for slow clients. If so, the producer writes rows to disk from now on instead of
+   * waiting. The waits are added up because a client that occasionally fetches a few rows keeps
+   * each single wait below the timeout.
    */
   void stopWaitingForSlowClient() {
     synchronized (lock) {
@@ -547,8 +548,9 @@ public final class ResultSpool implements ResultConsumer {
   }
 
   /**
-   * Lets the result begin at a position that the client has reached at another coordinator. The
-   * producer calls this method before it adds rows, and after it has filled {@link #hashLog}.
+   * Continues the result from the position up to which the client has fetched it from another
+   * coordinator. The producer calls this method before it adds rows, and after it has filled {@link
+   * #hashLog}.
    *
    * @param repeatsRows true if the producer will add all rows of the result, so that those the
    *     client already has must be filtered out; false if the producer adds only the rows after the
@@ -582,14 +584,14 @@ public final class ResultSpool implements ResultConsumer {
     }
   }
 
-  /** Returns the position before the most recent page; empty if it is not known. */
+  /** Returns the position before the most recently fetched page; empty if it is not known. */
   public Optional<RowPosition> pageStart() {
     synchronized (lock) {
       return deliveredRows.pageStart();
     }
   }
 
-  /** Returns the position after the most recent page; empty if it is not known. */
+  /** Returns the position after the most recently fetched page; empty if it is not known. */
   public Optional<RowPosition> pageEnd() {
     synchronized (lock) {
       return deliveredRows.pageEnd();

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Recognizes retried requests to run a statement. Hive's drivers send a request again if an HTTP
- * connection ends before the response arrives. The retry has the same bytes and the same Thrift
- * sequence number.
+ * connection ends before the response arrives. The retried request has the same content and the
+ * same Thrift sequence number as the original.
  *
  * <p>This class remembers the last statement of each session. A client that uses the statement's
  * operation handle must have received the response and will not retry. The statement is therefore

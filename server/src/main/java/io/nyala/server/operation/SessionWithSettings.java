@@ -7,8 +7,9 @@ import io.nyala.server.upload.StatementUpload;
 import java.util.Optional;
 
 /**
- * A session as one statement sees it. A client can send settings together with a statement. Those
- * settings override the session's settings for that statement only.
+ * A view of a session that includes the settings and uploaded files of one statement. A client can
+ * send settings together with a statement. Those settings override the session's settings for that
+ * statement only.
  *
  * @param session supplies everything except the settings and the upload
  * @param settings the session's settings with the statement's overrides applied

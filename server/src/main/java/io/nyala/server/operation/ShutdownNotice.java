@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When this coordinator stops, this class ends with an error the running statements that no other
- * coordinator can continue. Their clients get an error that explains the cause, instead of only a
- * broken connection.
+ * At shutdown, fails the running statements that no other coordinator can continue. Their clients
+ * get an error that explains the cause, instead of only a broken connection.
  */
 public final class ShutdownNotice {
   /**
@@ -21,8 +20,9 @@ public final class ShutdownNotice {
   private ShutdownNotice() {}
 
   /**
-   * Stops the running statements of all client sessions that cannot be taken over. If there are
-   * any, waits for {@code deliveryTime}. Call it before the ports are closed.
+   * Stops the running statements of all client sessions that no other coordinator can take over. If
+   * there are such statements, waits for {@code deliveryTime}, so that their clients can read the
+   * error. Call this method before the ports are closed.
    */
   public static void send(OperationService operations, Duration deliveryTime)
       throws InterruptedException {
@@ -37,8 +37,9 @@ public final class ShutdownNotice {
     NyalaException reason =
         new NyalaException(
             ErrorCode.SHUTTING_DOWN,
-            "The coordinator is stopping, and no other coordinator can take over this session. That"
-                + " needs HTTP, or Nyala's JDBC driver with failover; a binary connection of Hive's"
+            "The coordinator is stopping, and no other coordinator can take over this session. A"
+                + " takeover needs HTTP, or Nyala's JDBC driver with failover; a binary"
+                + " connection of Hive's"
                 + " driver cannot move. Connect again, and repeat the statement");
     try (OperationStopper stops = new OperationStopper()) {
       ending.forEach(operation -> stops.stop(operation, reason));

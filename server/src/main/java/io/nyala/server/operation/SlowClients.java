@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * query slot is the permission to run one of a limited number of concurrent queries.
  *
  * <p>Resources are freed only while other statements need them. Buffered rows are moved to disk
- * first. A result ends with an error only if the disk has no room for its rows. One thread runs
- * this task periodically, and may block on the disk.
+ * first. A result is discarded with an error only if the disk has no room for its rows. One thread
+ * runs this task periodically, and may block on the disk.
  */
 public final class SlowClients implements Runnable {
   public static final ConfigKey<Long> STALL_TIMEOUT =
@@ -170,7 +170,7 @@ public final class SlowClients implements Runnable {
   private void discardResult(OpenResult result, String competingDemand) {
     Operation operation = result.operation();
     LOG.info(
-        "ending query {} of {}: its client does not fetch, and {}",
+        "ending query {} of {}: its client is not fetching rows, and {}",
         operation.queryId(),
         operation.session().identity().user(),
         competingDemand);

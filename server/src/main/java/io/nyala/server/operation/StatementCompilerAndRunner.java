@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Performs the two steps of a statement, compilation and execution, on the calling thread, and
- * writes the operation's log. {@link OperationService} decides when and where they run.
- * Thread-safe.
+ * writes the operation's log. {@link OperationService} decides when and on which thread the steps
+ * run. Thread-safe.
  */
 final class StatementCompilerAndRunner {
   private final OperationLimits limits;
@@ -116,7 +116,10 @@ final class StatementCompilerAndRunner {
     return text.append(", properties:null)").toString();
   }
 
-  /** Runs a compiled statement to its end. A failure becomes the state of the operation. */
+  /**
+   * Runs a compiled statement to its end. If the statement fails, the error is stored in the
+   * operation.
+   */
   void run(Operation operation, CompiledStatement compiled, ProcessorGate gate) {
     OperationLog log = operation.log();
     String queryId = operation.queryId();
@@ -167,13 +170,15 @@ final class StatementCompilerAndRunner {
   private static void logBudgetWait(Operation operation) {
     Cost cost = operation.meter().cost();
     if (cost.budgetWaitNanos() > 0) {
-      // The number of calls would reveal how many files a table with a row filter has.
+      // Omit the numbers if access policies hide data from the statement. The number of NameNode
+      // calls would reveal how many files a table with a row filter has.
       String figures =
           operation.meter().isProtected()
               ? ""
               : String.format(
                   Locale.ROOT,
-                  " It has made %d calls, and has waited %.1f seconds in all processes together.",
+                  " The statement has made %d calls, and has waited %.1f seconds, summed over all"
+                      + " processes.",
                   cost.nameNodeCalls(),
                   cost.budgetWaitSeconds());
       operation

@@ -54,8 +54,9 @@ public record StatementRequest(
   }
 
   /**
-   * Returns the real session settings of the request. Nyala's driver also uses the settings map to
-   * send the operation id and to announce a file upload; those two entries are left out.
+   * Returns those entries of the request's settings that are session settings. Nyala's driver also
+   * uses the settings map to send the operation id and to announce a file upload; those two entries
+   * are left out.
    */
   public Map<String, String> sessionSettings() {
     if (settings.isEmpty()) {

@@ -12,9 +12,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Finds the reasons why a statement is slow or has failed. The rules read only what the statement's
- * user may see, so advice cannot reveal anything about protected data. Each rule reports a problem
- * only above a threshold, because advice on a healthy query would teach users to ignore all advice.
+ * Applies a set of rules to the measurements of a statement to find out why the statement is slow
+ * or has failed. The rules read only what the statement's user may see, so advice cannot reveal
+ * anything about protected data. Each rule reports a problem only above a threshold, because advice
+ * on a healthy query would teach users to ignore all advice.
  */
 final class Advisor {
   private static final int MAX_FINDINGS = 10;

@@ -31,10 +31,13 @@ import org.jspecify.annotations.Nullable;
  * ids, because gaps in the planner's ids would reveal how many nodes are hidden.
  */
 final class MeasuredPlan {
-  /** The largest number of characters in the description of a node. */
+  /** The maximum number of characters in the description of a node. */
   private static final int MAX_DETAIL_LENGTH = 1_000;
 
-  /** The counters of EXPLAIN ANALYZE that are not part of {@link Usage}. */
+  /**
+   * The counters that EXPLAIN ANALYZE shows, but that a node's resource summary ({@link Usage})
+   * does not include.
+   */
   private static final List<Counter> COUNTERS_OUTSIDE_USAGE =
       List.of(
           Counter.ROW_GROUPS,
@@ -49,7 +52,10 @@ final class MeasuredPlan {
 
   private final ProfiledPlan plan;
   private final RunMeasurements measurements;
+
+  /** The plan nodes that EXPLAIN shows, in the order in which it prints them. */
   private final List<OutlineNode> outline;
+
   private final Map<Integer, NodeMetrics> metrics;
   private final List<Node> nodes = new ArrayList<>();
 

@@ -13,7 +13,10 @@ import io.nyala.spi.plan.PlanNode;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives advice on operators that process rows: joins that multiply rows, data skew, and spill. */
+/**
+ * Finds problems of plan operators in a query profile, and suggests remedies. The problems are
+ * joins that multiply rows, data skew, and spilling to disk.
+ */
 final class OperatorAdvice {
   /** A join is reported for multiplying rows only if it returns at least this many rows. */
   private static final long MIN_JOIN_ROWS = 1_000_000;
@@ -141,8 +144,10 @@ final class OperatorAdvice {
             "One value of the key (%s) has about %s of the rows."
                 .formatted(columnNamesOf(plan, node, keys), percent(skew.largestKeyShare())),
             ("All rows with the same key go to the same task. One of %d tasks therefore had to"
-                        + " process %s of %s rows, and the query had to wait for that task. The frequent value is"
-                        + " often NULL or a placeholder: filter it out, or add another column to the"
+                        + " process %s of %s rows, and the query had to wait for that task. The"
+                        + " frequent value is"
+                        + " often NULL or a placeholder: filter it out, or add another column to"
+                        + " the"
                         + " key.")
                     .formatted(skew.tasks(), percent(skew.largestTaskShare()), count(node.rows()))
                 + (query.isPresent() ? FREQUENT_VALUES_QUERY_INTRODUCTION : ""),

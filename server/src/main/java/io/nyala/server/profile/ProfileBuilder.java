@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Assembles a profile document, and decides which parts the statement's user may see. */
+/**
+ * Assembles a profile document, which describes how a statement ran, and decides which parts of the
+ * document the statement's user may see.
+ */
 final class ProfileBuilder {
   private static final int MAX_NODES = 1_000;
   private static final int MAX_TASKS = 2_000;

@@ -48,7 +48,8 @@ public final class ProfileJson {
             ErrorCode.NOT_SUPPORTED,
             "The query profile has format version "
                 + version
-                + ", which this version of Nyala cannot read. Open it on an upgraded coordinator");
+                + ", which this version of Nyala cannot read. Open the profile on an upgraded"
+                + " coordinator");
       }
       if (version < 1) {
         throw damagedProfileError();

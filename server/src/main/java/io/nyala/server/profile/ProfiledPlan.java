@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * A query plan with the facts that its profile needs and that are known before the plan runs.
+ * A query plan, together with the data for its query profile that is known before the plan runs.
  *
  * @param scannedFiles the files that each table scan covers, by plan node id
  * @param isVisible whether the user may see the plan. False if the plan would show tables or
@@ -39,7 +39,7 @@ public record ProfiledPlan(
     return counts;
   }
 
-  /** Builds the document of a run of this plan. */
+  /** Builds the profile document for one run of this plan. */
   public ProfileDocument document(RunMeasurements run, StatementFacts facts) {
     return ProfileBuilder.build(this, run, facts);
   }

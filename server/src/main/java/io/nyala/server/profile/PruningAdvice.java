@@ -60,8 +60,8 @@ final class PruningAdvice {
   }
 
   /**
-   * Returns the conditions of the filters directly above a scan. Returns none if the filters keep
-   * more than half of the rows, because pruning would then save little.
+   * Returns the conditions of the filters directly above a scan. Returns an empty list if the
+   * filters keep more than half of the rows, because pruning would then save little.
    */
   private static List<Expression> selectiveConditionsAbove(MeasuredPlan plan, Node scan) {
     List<Expression> conditions = new ArrayList<>();
@@ -111,7 +111,10 @@ final class PruningAdvice {
         node.id());
   }
 
-  /** Describes the innermost function or conversion that is applied to a column. */
+  /**
+   * Describes the innermost function or conversion that the expression applies to a column, as a
+   * phrase for the advice text.
+   */
   private static Optional<String> describePruningObstacle(Expression expression) {
     for (Expression child : expression.children()) {
       Optional<String> inner = describePruningObstacle(child);

@@ -17,8 +17,8 @@ import io.nyala.storage.health.FileMergeAdvice;
 import java.util.Optional;
 
 /**
- * Gives advice on how the files of a table are stored: their size, and whether executors must read
- * them from other hosts.
+ * Finds two problems of table scans in a query profile, and suggests remedies: many small files,
+ * and files that executors must read from other hosts.
  */
 final class ScanAdvice {
   private static final int MIN_FILES = 100;

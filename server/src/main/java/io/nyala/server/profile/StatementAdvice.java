@@ -22,6 +22,8 @@ final class StatementAdvice {
   private StatementAdvice() {}
 
   /**
+   * Returns the advice on the statement's failure and on its long waits.
+   *
    * @param nodes the plan nodes that the user may see
    */
   static List<Advice> of(StatementFacts facts, Phases phases, List<Node> nodes) {
@@ -87,7 +89,7 @@ final class StatementAdvice {
                   code.name(),
                   "The statement exceeded a limit of its resource pool.",
                   "The error message names the limit. Filter on partition columns, select fewer"
-                      + " columns, or add a LIMIT. If the statement needs more, ask an"
+                      + " columns, or add a LIMIT. If the statement needs more resources, ask an"
                       + " administrator for a pool with higher limits.",
                   "");
           case QUEUE_FULL ->

@@ -4,13 +4,14 @@ import io.nyala.spi.error.ErrorCode;
 import java.util.Optional;
 
 /**
- * The facts about a statement that its profile needs, and that the executors do not measure.
+ * The data for a statement's query profile that the executors do not measure: elapsed time, waiting
+ * times and the error.
  *
  * @param elapsedMillis the time from the statement's arrival to its end, or to now
  * @param queuedMillis the time for which the statement has waited in queues
  * @param waitReason a sentence that says what the statement waited for; empty if unknown
- * @param nameNodeWaitMillis the time for which the statement has waited because its pool had used
- *     up its budget of NameNode calls
+ * @param nameNodeWaitMillis the time for which the statement has waited because its resource pool
+ *     had used up its budget of NameNode calls
  * @param failure empty while the statement runs, and after it has succeeded
  */
 public record StatementFacts(

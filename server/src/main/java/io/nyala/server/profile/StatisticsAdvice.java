@@ -20,7 +20,7 @@ import java.util.Optional;
  * distribution of joins, so only the tables that feed a join are reported.
  */
 final class StatisticsAdvice {
-  /** The smallest number of rows for which wrong statistics are reported. */
+  /** Missing or outdated statistics are reported only if at least this many rows are involved. */
   private static final long MIN_ROWS = 100_000;
 
   /** Statistics are out of date if the table's size has changed by this factor. */
@@ -85,11 +85,11 @@ final class StatisticsAdvice {
   }
 
   /**
-   * Returns whether the table has grown or shrunk since its rows were counted. There are two signs.
-   * The first is a scan that returns far more rows than recorded; fewer rows prove nothing, because
-   * a scan may skip rows. The second is a total file size far above or below the recorded size. The
-   * file size is not used if the scan may skip files, or if the table keeps deleted rows in its
-   * files.
+   * Returns whether the table has grown or shrunk since its rows were counted. Either of two signs
+   * indicates such a change. The first sign is a scan that returns far more rows than the
+   * statistics record; fewer rows prove nothing, because a scan may skip rows. The second sign is a
+   * total file size far above or below the recorded size. The file size is not used if the scan may
+   * skip files, or if the table keeps deleted rows in its files.
    */
   private static boolean isStale(PlannedScan planned, Scan scan, long scannedRows) {
     long recordedRows = planned.statistics().rows().orElseThrow();

@@ -10,8 +10,8 @@ import io.nyala.storage.metastore.edit.CatalogEditor;
 import io.nyala.storage.metastore.model.NewTable;
 
 /**
- * Checks that CREATE TABLE AS does not overwrite files that are in use. The rows of the new table
- * replace all files in the table's directory.
+ * Checks that CREATE TABLE AS does not overwrite files that are in use. The check is needed because
+ * the rows of the new table replace all files in the table's directory.
  */
 final class EmptyDirectoryCheck {
   private EmptyDirectoryCheck() {}

@@ -50,9 +50,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Runs the statements that write rows to Iceberg tables: INSERT, UPDATE, DELETE, MERGE, CREATE
- * TABLE AS, and the rewrite of data files. Executors write the data files; the coordinator then
- * commits a new snapshot. Thread-safe.
+ * Compiles and runs the statements that write rows to Iceberg tables: INSERT, UPDATE, DELETE,
+ * MERGE, CREATE TABLE AS, and the rewrite of data files. Executors write the data files; the
+ * coordinator then commits a new snapshot. Thread-safe.
  */
 final class IcebergWriteStatements {
   /** Maximum number of times that a statement is run if its commit conflicts with other writers. */
@@ -389,12 +389,14 @@ final class IcebergWriteStatements {
     }
     Analysis analysis = planner.analyze(planner.parse(query), context);
     if (analysis.grantedAccess().hasAnyRestrictions()) {
-      // Copying as this user would store masked values or lose the rows that the filter hides.
+      // Copying with this user's privileges would store masked values, or lose the rows that the
+      // row filter hides.
       throw new NyalaException(
           ErrorCode.ACCESS_DENIED,
           "The files of "
               + table.name()
-              + " cannot be rewritten, because a row filter or mask applies to the current user. Run"
+              + " cannot be rewritten, because a row filter or mask applies to the current user."
+              + " Run"
               + " the statement as a user who can read all rows and values of the table");
     }
     return new WriteSource(analysis.withoutCandidateViews(), context, snapshot, session, listener);

@@ -56,8 +56,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Runs the query of a writing statement and stores its rows in a table. The runner locks the table,
- * writes files to a staging directory, and commits the files. Thread-safe.
+ * Runs the query of a statement that writes rows, such as INSERT, and stores the rows in a table.
+ * The runner locks the table, writes files to a staging directory, and commits the files.
+ * Thread-safe.
  */
 final class InsertRunner {
 
@@ -243,7 +244,10 @@ final class InsertRunner {
         targets, hdfsUser(writes.get(0)), cancellation, MetastoreLocks.LOCK_TIMEOUT_MILLIS);
   }
 
-  /** Returns the HDFS user that writes the files. All targets of a statement have the same user. */
+  /**
+   * Returns the HDFS user that writes the files. The same HDFS user writes all targets of a
+   * statement.
+   */
   private static String hdfsUser(PlannedWrite write) {
     return write.source().snapshot().hdfsUser(write.target().table().name());
   }
@@ -287,8 +291,8 @@ final class InsertRunner {
   }
 
   /**
-   * Returns the missing tags (security classifications) of the target columns, by column name. A
-   * target column must inherit all tags of its source columns.
+   * Returns the tags (security classifications) that the target columns still lack, by column name.
+   * A target column must inherit all tags of its source columns.
    *
    * @param columns the target columns, in the order of the query's output
    */

@@ -68,7 +68,7 @@ import org.apache.hadoop.fs.Path;
  *
  * <p>A transactional table always gets its rows by an INSERT, because moved files would be lost if
  * the transaction aborted. If none of the listed cases applies, Hive would move the files into such
- * a table. To match that, Nyala deletes the source files after the commit.
+ * a table. To match Hive's behaviour, Nyala deletes the source files after the commit.
  *
  * <p>For LOAD DATA LOCAL, {@link UploadingStatement} first stores the client's files in a private
  * directory. These files are copied instead of moved, so that they get the group, the ACL and the
@@ -319,8 +319,8 @@ final class LoadStatement {
   }
 
   /**
-   * Checks the format of the files and counts their rows. This happens after the move to the
-   * staging directory, because nobody else can change the files there.
+   * Checks the format of the files and counts their rows. The check runs after the files have
+   * reached the staging directory, because nobody else can change them there.
    */
   private List<WrittenFile> checkStagedFiles(List<String> stagedPaths, String partition) {
     List<SourceFile> files = new ArrayList<>();
@@ -411,7 +411,10 @@ final class LoadStatement {
     return "SELECT * FROM " + quoteName(sourceTableName());
   }
 
-  /** Returns the INSERT that replaces this statement if files cannot be moved. */
+  /**
+   * Returns the INSERT that replaces this statement if the source files cannot be moved into the
+   * table.
+   */
   Statement.Insert toInsert(Query rows) {
     return new Statement.Insert(
         statement.location(),

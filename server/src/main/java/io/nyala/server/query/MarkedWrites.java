@@ -10,14 +10,14 @@ import java.util.Map;
 
 /**
  * Runs writes that must happen only once. Such a write commits marks atomically with its rows. A
- * mark is a small named value that is stored with the table. A repeated write finds the mark
- * already changed, and fails. {@link io.nyala.storage.marks} explains how to use marks.
- * Thread-safe.
+ * mark is a small named value that is stored with the table. If the write is repeated, the mark no
+ * longer has the expected value, and the repeated write fails. {@link io.nyala.storage.marks}
+ * explains how to use marks. Thread-safe.
  */
 public interface MarkedWrites {
   /**
-   * Returns the marks of a table by name. The session's user needs the privilege UPDATE on the
-   * table, and no row filter or mask may apply.
+   * Returns the values of a table's marks, keyed by the name of the mark. The session's user needs
+   * the privilege UPDATE on the table, and no row filter or mask may apply.
    *
    * @param queryId the id under which the privilege check appears in the audit log
    */

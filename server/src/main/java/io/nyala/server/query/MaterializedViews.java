@@ -56,7 +56,7 @@ import java.util.Optional;
  * like the rows of a table. Then the catalog records a digest (a hash) that covers the view's files
  * and the files of all tables that the view's query reads. The view is up to date as long as the
  * files still match this digest. A view whose digest is missing or does not match can be queried,
- * but other queries are not rewritten to use that view.
+ * but the optimizer does not rewrite other queries to use that view.
  */
 final class MaterializedViews {
 

@@ -57,7 +57,7 @@ final class PlanCache {
   private static final int BYTES_PER_PARTITION = 400;
 
   /**
-   * Everything that a plan depends on, apart from tables and policies.
+   * The cache key: everything that a plan depends on, apart from tables and access policies.
    *
    * @param identity the user, with groups, client address and any proxy user, because policies may
    *     depend on any of these attributes

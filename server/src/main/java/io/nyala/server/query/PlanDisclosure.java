@@ -41,8 +41,8 @@ final class PlanDisclosure {
   }
 
   /**
-   * Returns whether the user may see each table that the statement reads through a view. The user
-   * must also be allowed to see these columns:
+   * Returns whether the user may see the plan. The user must be allowed to see each table that the
+   * statement reads through a view, and also the following columns:
    *
    * <ul>
    *   <li>for a table that is read only through views: all columns

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * replace such constants. A statement's "shape" is its text without the constants.
  *
  * <p>A template is created when a second statement of the same shape is planned. The {@link
- * PlanCache} stores templates like ordinary plans, and checks both in the same way before reuse.
- * Thread-safe.
+ * PlanCache} stores templates like ordinary plans, and validates a template in the same way as a
+ * plan before reuse. Thread-safe.
  */
 final class PlanTemplates {
   private static final int MAX_SHAPES = 500;
@@ -31,8 +31,8 @@ final class PlanTemplates {
   private static final int MAX_PLAN_BYTES = 1 << 16;
 
   /**
-   * What is remembered about the statements that have the same text apart from their constants: the
-   * plan of the most recent one, and which constants are parameters of their template.
+   * The state that is kept for one shape: the plan of the most recent statement of this shape, and
+   * which constants are parameters of the shape's template.
    *
    * @param parameterPositions positions of the constants that are parameters of the template; null
    *     if there is no template yet

@@ -13,7 +13,10 @@ import java.util.TreeSet;
 public final class PlanningSettings {
   private PlanningSettings() {}
 
-  /** Returns the value of every setting, including those that have their default value. */
+  /**
+   * Returns the value of every session setting by key, including the settings that have their
+   * default value.
+   */
   public static Map<String, String> effectiveValues(SessionSettings settings) {
     Map<String, String> values = new TreeMap<>(settings.explicitSettings());
     for (SessionSetting setting : SessionSetting.values()) {

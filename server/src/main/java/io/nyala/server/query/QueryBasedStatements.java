@@ -344,7 +344,7 @@ final class QueryBasedStatements {
 
   /**
    * Returns the error for a statement that must run exactly once, but is of a kind that cannot
-   * commit write marks.
+   * commit write marks (the named values by which a repeated write is detected).
    */
   static NyalaException unmarkableStatementError() {
     return new NyalaException(

@@ -61,8 +61,8 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * Compiles all statements. The driver parses, analyses and authorizes a statement. It then finds
- * the plan or the handler that runs the statement.
+ * Compiles all statements. The driver parses, analyses and authorizes a statement. It then plans a
+ * query, or passes any other statement to the handler that is registered for its kind.
  */
 public final class QueryDriver implements SqlCompiler, MarkedWrites {
   private static final Pattern KILL_PATTERN =
@@ -150,7 +150,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
 
   /**
    * Returns the component that merges the small files of writers that commit many small batches,
-   * such as LAND.
+   * such as the LAND statement, which copies Kafka records into a table.
    */
   public BatchFileMerger batchFileMerger() {
     return batchFileMerger;
@@ -274,8 +274,8 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
                     : Optional.empty();
               },
               properties -> session.hasChangedAfter(earlierChange, properties.tables().get()));
-      // Skip statements with a result set. EXPLAIN of a write checks the write's privileges, and
-      // thus has targets, but changes nothing.
+      // Record no table change for a statement with a result set. EXPLAIN of a write checks the
+      // write's privileges, and thus has target tables, but changes nothing.
       if (!targets.isEmpty() && statement.schema().isEmpty()) {
         session.recordTableChange(Set.copyOf(targets));
       }
@@ -302,7 +302,7 @@ public final class QueryDriver implements SqlCompiler, MarkedWrites {
   }
 
   /**
-   * Calls {@code reader} with the context of a statement, so that a request without SQL can check
+   * Calls {@code reader} with a new statement context, so that a request without SQL can check
    * privileges and read the catalog. The context is valid only during the call.
    *
    * @param text describes the request in the audit log, in place of SQL text

@@ -96,7 +96,8 @@ final class QueryPlans {
       SessionSettings settings,
       CancellationToken cancellation) {
     OptimizerContext optimizerContext = optimizerContext(context, settings);
-    // A write without files is an ANALYZE. It must read the table itself, not a materialized view.
+    // A write that creates no files belongs to ANALYZE TABLE, which must read the table itself, not
+    // a materialized view.
     OptimizerContext contextWithViews =
         write.statistics().writesNoFiles()
             ? optimizerContext
@@ -233,8 +234,8 @@ final class QueryPlans {
   }
 
   /**
-   * Returns the specification of a table scan, as stored in the plan node. The entries of {@code
-   * planned.scans()} must not be used for this. If a cached plan runs with other constants, only
+   * Returns the specification of a table scan, as stored in the plan node. Do not take the
+   * specification from {@code planned.scans()}: if a cached plan runs with other constants, only
    * the plan node has the new values.
    */
   private static ScanSpec findScanSpec(PlannedQuery planned, int nodeId) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Wraps a statement and redacts the errors of its run, so that the errors do not reveal what views
- * and policies hide from the user.
+ * Wraps a statement and redacts the errors that occur while it runs, so that the errors do not
+ * reveal what views and policies hide from the user.
  *
  * @param redact converts an error into the one that the user sees
  */

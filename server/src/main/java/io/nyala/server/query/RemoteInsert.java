@@ -22,7 +22,10 @@ import io.nyala.storage.remote.RemoteTransaction;
 import java.util.List;
 import java.util.Set;
 
-/** Runs an INSERT into a table whose rows are stored in another server. Thread-safe. */
+/**
+ * Runs an INSERT into a table whose rows are stored in another server, such as Kafka or a JDBC
+ * database. Thread-safe.
+ */
 final class RemoteInsert {
   private final InsertRunner runner;
   private final QueryPlans plans;
@@ -35,8 +38,8 @@ final class RemoteInsert {
   }
 
   /**
-   * Writes the rows. The statement is never retried as a whole, because writers may send rows to
-   * the other server before the commit.
+   * Writes the rows. The statement is never retried as a whole, because the writing tasks may send
+   * rows to the other server before the commit.
    *
    * @return number of rows written
    */
@@ -47,7 +50,8 @@ final class RemoteInsert {
     if (writes.size() > 1) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "A statement with several INSERT clauses cannot write to a table STORED BY KAFKA or JDBC, because"
+          "A statement with several INSERT clauses cannot write to a table STORED BY KAFKA or"
+              + " JDBC, because"
               + " the writes cannot be committed together. Use one statement for each table");
     }
     InsertRunner.PlannedWrite write = writes.get(0);

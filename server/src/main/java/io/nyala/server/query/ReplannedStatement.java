@@ -128,8 +128,8 @@ final class ReplannedStatement implements CompiledStatement {
 
   /**
    * Returns the properties that are needed to continue the result after a failure. The returned
-   * object looks up the access rules and the list of tables on each use. They therefore come from
-   * the latest plan, even if the statement is planned again later.
+   * object looks up the access rules and the list of tables on each use. The rules and the list
+   * therefore come from the latest plan, even if the statement is planned again later.
    */
   @Override
   public Optional<ResumeProperties> resumeProperties() {

@@ -52,8 +52,9 @@ import java.util.function.Predicate;
 /**
  * Compiles ANALYZE TABLE … COMPUTE STATISTICS. The statement reads the rows once, with the
  * privileges of the user. The statistics are computed by the same operators that gather statistics
- * during an INSERT. ANALYZE is refused if a row filter or mask applies to the user. The statistics
- * would describe only the filtered or masked rows, and would be wrong for all other users.
+ * during an INSERT. ANALYZE is refused if a row filter or mask applies to the user. In that case
+ * the statistics would describe only the filtered or masked rows, and would be wrong for all other
+ * users.
  *
  * <p>On a partitioned table, a statement without a PARTITION clause reads only partitions without
  * statistics and partitions whose files have changed since their statistics were computed.
@@ -158,8 +159,8 @@ final class StatisticsStatements {
   }
 
   /**
-   * Returns the query that reads the columns. If there are no columns, the query selects a
-   * constant, so that the rows are counted.
+   * Returns the SQL text of a query that reads the given columns and the partition columns. If
+   * there are no such columns, the query selects a constant, so that the rows are counted.
    */
   static String queryText(TableSnapshot table, List<Column> columns) {
     List<String> selected = new ArrayList<>();

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs INSERT, UPDATE, DELETE, MERGE and CREATE TABLE AS. */
+/** Creates the executable statements for INSERT, UPDATE, DELETE, MERGE and CREATE TABLE AS. */
 final class TableWrites {
   private TableWrites() {}
 

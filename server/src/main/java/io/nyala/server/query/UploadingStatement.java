@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * Runs an authorized LOAD DATA LOCAL in two steps. The first step receives the client's files into
  * a private directory, and holds no lock and no snapshot. The second step compiles the statement
  * again and loads the files, because the table and the policies may change during a long upload.
- * The directory is always removed at the end, even after a failure.
+ * The private directory is always removed at the end, even after a failure.
  */
 final class UploadingStatement implements CompiledStatement {
   private final UploadDirectories directories;
@@ -31,7 +31,8 @@ final class UploadingStatement implements CompiledStatement {
   private final AtomicReference<Runnable> privilegeCheck = new AtomicReference<>(() -> {});
   private Supplier<CompiledStatement> secondCompilation =
       () -> {
-        throw new IllegalStateException("LOAD DATA LOCAL has no second compilation");
+        throw new IllegalStateException(
+            "No function was set that compiles this LOAD DATA LOCAL a second time");
       };
 
   UploadingStatement(
@@ -115,8 +116,8 @@ final class UploadingStatement implements CompiledStatement {
 
   @Override
   public Runnable privilegeCheck() {
-    // Capture a local variable instead of the field. The check lives long, and must not keep this
-    // statement in memory.
+    // Capture a local variable instead of the field. The caller keeps the privilege check for a
+    // long time, and the check must not keep this statement in memory.
     AtomicReference<Runnable> current = privilegeCheck;
     return () -> current.get().run();
   }

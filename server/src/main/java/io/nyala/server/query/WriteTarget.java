@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table or partition that a statement writes.
+ * The table or partition that a statement writes, and how the write affects existing rows.
  *
  * @param staticPartition the constant values that the statement gives for the leading partition
  *     columns

@@ -46,7 +46,7 @@ final class BundleReport {
     }
     report.addSection(
         "Tables", bundle.tables().stream().flatMap(table -> linesOf(table).stream()).toList());
-    report.addSection("Plan from these tables", bundle.plan());
+    report.addSection("Plan computed from these tables", bundle.plan());
     report.addSection("Notes", bundle.notes());
     return report.lines;
   }
@@ -95,7 +95,10 @@ final class BundleReport {
     return lines;
   }
 
-  /** Returns a line for each node, indented by its depth. Each node precedes its inputs. */
+  /**
+   * Returns a line for each plan node, indented by the node's depth. In the given list, each node
+   * must precede its inputs.
+   */
   private static List<String> linesOf(List<Node> nodes) {
     Map<Integer, Integer> depths = new TreeMap<>();
     List<String> lines = new ArrayList<>();

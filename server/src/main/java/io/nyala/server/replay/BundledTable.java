@@ -69,8 +69,9 @@ public record BundledTable(
   }
 
   /**
-   * Returns the table as the planner sees it in a replay. It is a plain table without partitions,
-   * because a bundle has no partition values. The partition columns become ordinary columns.
+   * Returns the table as the planner sees it in a replay. The result is a plain table without
+   * partitions, because a bundle has no partition values. The partition columns become ordinary
+   * columns.
    */
   TableSnapshot toSnapshot(long snapshotId) {
     return new TableSnapshot(

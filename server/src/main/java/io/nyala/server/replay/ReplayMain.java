@@ -173,7 +173,7 @@ public final class ReplayMain {
     lines.add(
         bundle.plan().isEmpty()
             ? "The bundle has no plan to compare with."
-            : "This plan of Nyala %s %s the plan in the bundle, which Nyala %s made."
+            : "This plan (made by Nyala %s) %s the plan in the bundle (made by Nyala %s)."
                 .formatted(
                     NyalaVersion.CURRENT,
                     plan.equals(bundle.plan()) ? "is the same as" : "differs from",

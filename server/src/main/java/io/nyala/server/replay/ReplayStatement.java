@@ -28,8 +28,9 @@ import java.util.function.IntSupplier;
 
 /**
  * Compiles SHOW REPLAY BUNDLE, which returns the JSON text of a {@link ReplayBundle}, one line in
- * each row. The statement and its profile come from the query history. The tables are read from the
- * catalog with the privileges that the caller has now.
+ * each row. A bundle holds what is needed to examine and plan one query outside its cluster. The
+ * query's text and profile come from the query history. The tables are read from the catalog with
+ * the privileges that the caller has now.
  */
 public final class ReplayStatement {
   private final QueryHistory history;
@@ -105,7 +106,7 @@ public final class ReplayStatement {
 
   /**
    * Returns the error for a query that does not exist or that the user may not see. Both cases get
-   * the same error, so that it does not reveal whether the query exists.
+   * the same error, so that the error does not reveal whether the query exists.
    */
   private static NyalaException queryNotFoundError(String queryId) {
     return HiveErrors.semantic(
@@ -137,7 +138,7 @@ public final class ReplayStatement {
       throw error;
     }
     boolean isAboutStatement = kind == ErrorKind.USER || kind == ErrorKind.ACCESS;
-    return "The plan is missing, and tables may be missing, because the statement cannot be planned: "
+    return "The bundle has no plan and may lack some tables, because the statement cannot be planned: "
         + (isAboutStatement ? error.getMessage() : error.code());
   }
 }

@@ -24,10 +24,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies tables from the catalog into a replay bundle, leaving out the parts that the user may not
- * see. The rules are those of DESCRIBE: hidden columns are left out, and statistics are only copied
- * if the user may read all data of the table. Row filters and masks are never copied. Not
- * thread-safe.
+ * Copies tables from the catalog into a replay bundle (a file for examining one query outside its
+ * cluster), leaving out the parts that the user may not see. The rules are those of DESCRIBE:
+ * hidden columns are left out, and statistics are only copied if the user may read all data of the
+ * table. Row filters and masks are never copied. Not thread-safe.
  */
 final class TableCapture {
   private final StatementContext context;
@@ -43,7 +43,7 @@ final class TableCapture {
     return List.copyOf(tables.values());
   }
 
-  /** Returns sentences that say what was left out of these tables. */
+  /** Returns sentences that say which parts of the captured tables were left out. */
   List<String> notes() {
     return List.copyOf(notes);
   }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Lets a partly fetched result continue after a failure. The query runs a second time, and this
  * filter removes the delivered rows, which the client has already received from the first run. The
  * filter verifies that the delivered rows followed by the remaining rows are a valid result of the
- * second run, and fails otherwise. The condition depends on the order that the query promises:
+ * second run, and fails otherwise. What counts as valid depends on the row order that the query
+ * guarantees:
  *
  * <ul>
  *   <li>ANY order: the second run contains every delivered row, at least as often as delivered.
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * collision causes an error, not a wrong result. If the log lacks some hashes, the filter assumes
  * that the second run begins with the delivered rows, and removes that many rows.
  *
- * <p>The caller must withhold the remaining rows until {@link #hasFoundAllDeliveredRows} is true.
- * Not thread-safe.
+ * <p>The caller must withhold the remaining rows from the client until {@link
+ * #hasFoundAllDeliveredRows} is true. Not thread-safe.
  */
 public final class DeliveredRowFilter {
   private final PromisedOrder order;
@@ -166,28 +167,29 @@ public final class DeliveredRowFilter {
   /** Returns the error for a second run that does not contain the delivered rows. */
   public NyalaException differentRowsError() {
     String causes =
-        " Its tables may have changed, or its answer may vary from run to run, as with LIMIT without"
+        " The query's tables may have changed, or its result may vary from run to run, as with"
+            + " LIMIT without"
             + " ORDER BY, rand(), current_timestamp or sums of floating-point numbers.";
     if (matchesByHash) {
       return cannotContinueError(
-          "the second run did not return these rows, or returned them at other places in the sort order."
+          "the second run did not return these rows, or returned them at different positions in"
+              + " the sort order."
               + causes);
     }
     return cannotContinueError(
         "the second run did not begin with these rows."
             + causes
             + (order.kind() == PromisedOrder.Kind.FIXED
-                ? " Add all ORDER BY keys to the select list, so that rows with equal keys may come"
-                    + " in another order."
-                : " The server could not look for the rows further on, because it had no record of"
-                    + " them or no memory for the record."));
+                ? " Add all ORDER BY keys to the select list, so that the server can accept rows with equal keys in a different order."
+                : " The server could not search the rest of the result for the fetched rows, because it had no record of them or no memory for such a record."));
   }
 
   /** Returns the error for the case that the withheld rows fit neither in memory nor on disk. */
   public NyalaException noRoomError() {
     return cannotContinueError(
-        "the coordinator had no room for the other rows while it looked for these rows in the second"
-            + " run (nyala.coordinator.result.memory, nyala.coordinator.result.disk).");
+        "the coordinator had no room to buffer the remaining rows while it searched the second"
+            + " run for the fetched rows (nyala.coordinator.result.memory,"
+            + " nyala.coordinator.result.disk).");
   }
 
   private NyalaException cannotContinueError(String reason) {

@@ -51,7 +51,10 @@ public final class DeliveredRows {
     }
   }
 
-  /** Starts at {@code position}, because another coordinator has delivered the rows before it. */
+  /**
+   * Sets the initial position. Used when another coordinator has already delivered the rows before
+   * {@code position}.
+   */
   public void startAt(RowPosition position) {
     pageStart = position;
     pageEnd = position;
@@ -79,8 +82,8 @@ public final class DeliveredRows {
   }
 
   /**
-   * Stops computing positions. This saves CPU time if the query will not be run again after a
-   * failure.
+   * Stops computing positions, to save CPU time. Call this method only if the query will not be run
+   * again after a failure.
    */
   public void stopRecording() {
     pageStart = null;

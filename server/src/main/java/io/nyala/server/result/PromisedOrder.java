@@ -18,7 +18,7 @@ public record PromisedOrder(Kind kind, List<Integer> keyColumns) {
   public static final PromisedOrder ANY = new PromisedOrder(Kind.ANY, List.of());
   public static final PromisedOrder FIXED = new PromisedOrder(Kind.FIXED, List.of());
 
-  /** Says which rows may change places between two valid answers. */
+  /** Says which rows may appear in a different order in two valid results of the same query. */
   public enum Kind {
     /** The rows may come in any order. */
     ANY,

@@ -49,14 +49,15 @@ public final class RowHashLog implements AutoCloseable {
   public record Range(long firstRow, long[] hashes) {}
 
   /**
-   * @param disk is used by this log alone, and is closed with the log; null if there is no disk
+   * @param disk the disk storage, which only this log uses and which is closed with the log; null
+   *     if the hashes must stay in memory
    */
   public RowHashLog(MemoryContext memory, @Nullable RowsOnDisk disk) {
     this.memory = memory;
     this.disk = disk;
   }
 
-  /** Returns the number of rows whose hashes the log has. */
+  /** Returns the number of row hashes in the log. */
   public synchronized long size() {
     return (long) fullChunks.size() * CHUNK_ROWS + lastChunkRows;
   }

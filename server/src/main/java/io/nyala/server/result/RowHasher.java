@@ -115,7 +115,7 @@ final class RowHasher {
     return foldedMultiply(hash, NULL_MULTIPLIER);
   }
 
-  /** Adds a value that is not NULL. */
+  /** Adds a value that is not NULL to a hash, and returns the new hash. */
   private static long addValue(long hash, VectorView view, int position) {
     FlatVector flat = view.flat();
     int at = view.index(position);

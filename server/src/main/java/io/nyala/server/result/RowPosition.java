@@ -45,8 +45,9 @@ public record RowPosition(long rows, long sequenceChecksum, long multisetChecksu
 
   /** Returns what a row adds to the multiset checksum. */
   static long multisetTerm(long hash) {
-    // Mixes the hash first. Similar rows have hashes that grow almost in step with the last
-    // column, so without mixing, different sets of rows could have the same sum.
+    // Mix the bits of the hash before it is added to the sum. The hashes of similar rows grow
+    // almost linearly with the value of the last column. Without mixing, different sets of such
+    // rows could have the same sum.
     return ValueHash.mix(hash);
   }
 }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores batches of one result on disk, encrypted with a key that exists only in memory. Deletes a
- * file as soon as all of its batches were dropped. Methods block on the disk. Not thread-safe.
+ * file as soon as all of its batches were dropped. The methods block on disk I/O. Not thread-safe.
  */
 public final class RowsOnDisk implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RowsOnDisk.class);

@@ -42,7 +42,10 @@ final class ActiveRun {
   private final AtomicReference<String> stopReason = new AtomicReference<>("");
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile @Nullable Session session;
+
+  /** The id of the confirmed definition that this run executes; 0 before the confirmation. */
   private volatile long definitionId;
+
   private volatile long lastHeartbeatNanos = System.nanoTime();
   private volatile long lastMetastoreReportNanos = System.nanoTime();
 
@@ -105,13 +108,14 @@ final class ActiveRun {
         ErrorCode.ACCESS_DENIED,
         "The run was refused, because the metastore's copy of scheduled query "
             + dueRun.name()
-            + " is not the one that was defined through Nyala. Check the statement, and confirm it"
+            + " differs from the definition that was made through Nyala. Check the statement, and"
+            + " confirm it"
             + " as its owner with ALTER SCHEDULED QUERY … DEFINED AS");
   }
 
   /**
    * Sets the user who may see the run. The user name in the metastore is not trusted, because
-   * anybody can write it.
+   * anybody can change that name.
    */
   private void makeVisibleTo(String user) {
     runRecord.updateAndGet(
@@ -154,7 +158,8 @@ final class ActiveRun {
             ? stopReason.get()
             : String.valueOf(failure.error().getMessage());
     return failure.mayHaveTakenEffect()
-        ? error + " (The statement had begun its changes, so they may have taken effect.)"
+        ? error
+            + " (The statement had begun to make changes, so these changes may have taken effect.)"
         : error;
   }
 
@@ -192,7 +197,7 @@ final class ActiveRun {
     try {
       sendHeartbeat();
     } catch (NyalaException e) {
-      LOG.debug("Cannot publish query id {}; the next heartbeat will do it", queryId, e);
+      LOG.debug("Cannot publish query id {}; the next heartbeat will publish it", queryId, e);
     }
   }
 
@@ -200,7 +205,9 @@ final class ActiveRun {
     return runRecord.updateAndGet(run -> run.withState(state, error, schedules.clock().millis()));
   }
 
-  /** Waits, and returns whether the run was stopped. */
+  /**
+   * Waits until the run is stopped or the timeout expires, and returns whether the run was stopped.
+   */
   private boolean awaitStop(Duration timeout) {
     try {
       return stopped.await(timeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * Unblocks scheduled queries that wait for an orphaned run. Coordinators poll the metastore for due
  * runs, and the metastore starts no new run of a query until the previous run is reported as ended.
  * A run is orphaned if the answer to a poll is lost, or if a coordinator dies just after a poll. No
- * coordinator has the id of that run, so none can report its end. This class therefore drops the
- * query in the metastore and creates it again.
+ * coordinator has the id of that run, so none can report its end. To unblock the scheduled query,
+ * this class drops it in the metastore and creates it again.
  *
  * <p>A query is overdue if its next run time has passed, it has no active run, and a poll has just
  * returned no run. The query counts as blocked if two checks, one heartbeat timeout apart, find it
@@ -40,8 +40,8 @@ final class BlockedScheduleRepair {
   }
 
   /**
-   * Checks the queries, at most once per heartbeat timeout. Call this method after a poll has
-   * returned no run.
+   * Looks for blocked queries and repairs them, at most once per heartbeat timeout. Call this
+   * method after a poll has returned no run.
    */
   void afterEmptyPoll() {
     if (System.nanoTime() - lastCheckNanos < schedules.config().heartbeatTimeout().toNanos()) {

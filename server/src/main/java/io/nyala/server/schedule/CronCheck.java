@@ -23,7 +23,7 @@ final class CronCheck {
    * Requires a valid expression whose next run time the metastore can store. The metastore does not
    * validate expressions. If the metastore stores an invalid expression, it can no longer read that
    * scheduled query. If the next run time is later than January 2038, the metastore stores a
-   * negative number and runs the query without pause.
+   * negative number and starts the query again and again without a pause.
    */
   static void requireNextTime(String cron, Instant now) {
     if (cron.length() > MAX_LENGTH) {
@@ -53,7 +53,7 @@ final class CronCheck {
               + cron
               + "' matches no time between now and January 2038, the latest time that the metastore"
               + " can store."
-              + " Correct it, or use DISABLED for a query that must not run");
+              + " Correct the expression, or use DISABLED for a query that must not run");
     }
   }
 }

@@ -15,7 +15,8 @@ import java.util.TreeMap;
  *   <li>{@code active/<id>}: a run whose end the metastore has not acknowledged. Its coordinator
  *       rewrites the entry as a heartbeat.
  *   <li>{@code finished/<name>/<id>} and {@code failed/<name>/<id>}: the latest runs that have
- *       ended. Failures are kept apart, so that frequent successes do not displace them.
+ *       ended. Failed runs are stored separately, so that frequent successful runs do not displace
+ *       them.
  * </ul>
  */
 final class RunHistory {
@@ -63,7 +64,10 @@ final class RunHistory {
         .forEach(id -> entries.remove(directory + "/" + id));
   }
 
-  /** Returns the active runs and the kept runs of the given queries, ordered by their ids. */
+  /**
+   * Returns all active runs, and the stored ended runs of the given scheduled queries, ordered by
+   * their ids.
+   */
   List<RunRecord> all(List<String> names) {
     // Read the active runs first. A run that ends meanwhile is then found among the ended runs.
     Map<Long, RunRecord> runs = new TreeMap<>();

@@ -7,7 +7,7 @@ import io.nyala.spi.error.NyalaException;
 import java.time.Duration;
 import java.util.List;
 
-/** The configuration of scheduled queries. Each component is described at its key below. */
+/** The configuration of scheduled queries. The configuration keys below describe each setting. */
 public record ScheduleConfig(
     String namespace,
     Duration pollInterval,

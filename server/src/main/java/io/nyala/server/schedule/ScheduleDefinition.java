@@ -41,7 +41,10 @@ record ScheduleDefinition(
     }
   }
 
-  /** Describes a query that somebody has written to the metastore without a coordinator. */
+  /**
+   * Creates the definition of a scheduled query that somebody has written directly to the
+   * metastore, bypassing the coordinators.
+   */
   static ScheduleDefinition unconfirmed(long id, StoredSchedule stored) {
     return new ScheduleDefinition(
         id,
@@ -84,8 +87,8 @@ record ScheduleDefinition(
   }
 
   /**
-   * Returns the text for the metastore. A text that is too long is replaced by a placeholder. It is
-   * not truncated, because its beginning could be a valid statement with another meaning.
+   * Returns the text for the metastore. A text that is too long is replaced by a placeholder. Such
+   * a text is not truncated, because its beginning could be a valid statement with another meaning.
    */
   private String metastoreText() {
     return source.text().getBytes(UTF_8).length <= ScheduledQueryStore.MAX_TEXT_BYTES

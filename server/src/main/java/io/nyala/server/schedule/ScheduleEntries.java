@@ -17,6 +17,8 @@ public interface ScheduleEntries {
   /** Removes an entry, if it exists and has no entries below it. */
   void remove(String name);
 
-  /** Returns the last parts of the names directly below {@code name}, in any order. */
+  /**
+   * Returns the last path part of each entry directly below the entry {@code name}, in any order.
+   */
   List<String> childNames(String name);
 }

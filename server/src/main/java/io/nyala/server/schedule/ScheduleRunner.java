@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * notices a dead coordinator only after minutes, and only if its housekeeping runs. Each run
  * therefore has an entry in {@link RunHistory} that its coordinator keeps rewriting as a heartbeat.
  * If an entry stays unchanged for the heartbeat timeout, the run counts as lost, and any runner
- * ends it in the metastore. No clocks of different machines are compared.
+ * ends it in the metastore. Each runner measures this time with its own clock, so the clocks of
+ * different machines need not agree.
  */
 public final class ScheduleRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduleRunner.class);
@@ -39,12 +40,18 @@ public final class ScheduleRunner implements AutoCloseable {
    */
   private static final Duration IDLE_POLL_INTERVAL = Duration.ofMinutes(1);
 
-  /** By default, the metastore ends a run after two minutes without a report. */
+  /**
+   * How often a run tells the metastore that it is alive. By default, the metastore ends a run
+   * after two minutes without such a report.
+   */
   private static final Duration METASTORE_REPORT_INTERVAL = Duration.ofSeconds(20);
 
   private static final Duration SHUTDOWN_WAIT = Duration.ofSeconds(3);
 
-  /** One thread for each periodic task, because a task can block on an unavailable service. */
+  /**
+   * The number of periodic tasks. Each task gets its own thread, because a task can block on an
+   * unavailable service.
+   */
   private static final int PERIODIC_TASK_COUNT = 5;
 
   private final Schedules schedules;
@@ -108,7 +115,7 @@ public final class ScheduleRunner implements AutoCloseable {
         heartbeatInterval,
         () -> activeRuns.forEach(ActiveRun::stopIfHeartbeatsFail));
     runner.repeat(
-        "report on runs",
+        "report the state of runs",
         heartbeatInterval,
         () -> activeRuns.forEach(run -> run.reportProgress(METASTORE_REPORT_INTERVAL)));
     return runner;
@@ -273,7 +280,7 @@ public final class ScheduleRunner implements AutoCloseable {
         schedules.clock().millis());
   }
 
-  /** Stops the runs of this coordinator, and waits briefly until their ends are stored. */
+  /** Stops the runs of this coordinator, and waits briefly until their outcomes are stored. */
   @Override
   public void close() {
     timer.shutdown();

@@ -41,8 +41,9 @@ import java.util.TreeMap;
  * Compiles CREATE, ALTER and DROP SCHEDULED QUERY. The rules are:
  *
  * <ul>
- *   <li>A user manages the queries that run under that user's name.
- *   <li>Users with SERVICEADMIN also manage the queries of others, but cannot change their text.
+ *   <li>A user may create, alter and drop the scheduled queries that run under that user's name.
+ *   <li>Users with the privilege SERVICEADMIN may also alter and drop the queries of other users,
+ *       but cannot change their text.
  *   <li>To name another user in EXECUTED AS, a user needs both SERVICEADMIN and the privilege ALL
  *       on every table. SERVICEADMIN alone is meant for operators, and must not give access to the
  *       data of every user.
@@ -50,8 +51,8 @@ import java.util.TreeMap;
  */
 public final class ScheduleStatements {
   /**
-   * The maximum length of a statement's text and settings together. It keeps the stored definition
-   * below ZooKeeper's limit of 1 MB.
+   * The maximum length of a statement's text and settings together. This limit keeps the stored
+   * definition below ZooKeeper's limit of 1 MB.
    */
   private static final int MAX_SOURCE_CHARACTERS = 200_000;
 
@@ -162,7 +163,8 @@ public final class ScheduleStatements {
           context.user(),
           "may not change the statement of scheduled query ["
               + current.name()
-              + "], because it runs as another user. Drop it, and create it again with EXECUTED AS");
+              + "], because it runs as another user. Drop it, and create it again with EXECUTED"
+              + " AS");
     }
     return current.withSource(source);
   }
@@ -189,7 +191,7 @@ public final class ScheduleStatements {
           ErrorCode.DDL_FAILED,
           "Scheduled query " + current.name() + " is disabled and cannot run. ENABLE it first");
     }
-    // One second earlier, in case the clock of the metastore is a little behind.
+    // Use a time one second in the past, in case the clock of the metastore is a little behind.
     return Optional.of(schedules.clock().instant().minusSeconds(1));
   }
 
@@ -248,8 +250,8 @@ public final class ScheduleStatements {
 
   /**
    * Returns the text, database and settings that are needed to run a statement later. If the
-   * statement is to run as its author, it is compiled now, so that errors and missing privileges
-   * are reported at once.
+   * statement will run as its author, this method also compiles the statement, so that errors and
+   * missing privileges are reported at once.
    */
   private Source validatedSource(StatementScope scope, ScheduledText body, String user) {
     StatementContext context = scope.context();

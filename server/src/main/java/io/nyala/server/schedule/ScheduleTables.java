@@ -88,7 +88,8 @@ public final class ScheduleTables {
     for (ScheduleDefinition definition : schedules.all()) {
       Optional<StoredSchedule> stored =
           definition.enabled() ? schedules.metastore().find(definition.name()) : Optional.empty();
-      // Prefer the metastore's flag, because the metastore may disable a query that keeps failing.
+      // Take the enabled flag from the metastore if possible, because the metastore may disable a
+      // query that keeps failing.
       boolean enabled = stored.map(StoredSchedule::enabled).orElse(definition.enabled());
       Optional<Instant> nextRun = stored.filter(found -> enabled).flatMap(StoredSchedule::nextRun);
       rows.add(

@@ -150,7 +150,8 @@ public final class Schedules {
   /**
    * Replaces a query.
    *
-   * @param nextRun the time of the next run; if empty, the next time of the cron expression
+   * @param nextRun the time of the next run; if empty, the next run is at the next time that
+   *     matches the cron expression
    */
   void replace(ScheduleDefinition definition, Optional<Instant> nextRun) {
     if (!metastore.replace(definition.toStored(nextRun))) {
@@ -158,7 +159,7 @@ public final class Schedules {
           ErrorCode.DDL_FAILED,
           "Scheduled query "
               + definition.name()
-              + " is missing in the metastore. Drop it and create it again");
+              + " is missing from the metastore. Drop it and create it again");
     }
     writeToZooKeeper(definition);
   }
@@ -166,8 +167,8 @@ public final class Schedules {
   /** Drops a query and its history. Returns false if there was no such query. */
   boolean drop(String name) {
     boolean wasInZooKeeper = findInZooKeeper(name).isPresent();
-    // Remove the copy in ZooKeeper first. If a crash follows, the metastore's copy cannot run
-    // without it.
+    // Remove the copy in ZooKeeper first. If a crash follows, the remaining copy in the metastore
+    // cannot run on its own.
     entries.remove(entryName(name));
     boolean wasInMetastore = metastore.drop(name);
     history.clear(name);
@@ -195,7 +196,8 @@ public final class Schedules {
     Optional<ScheduleDefinition> definition = findInZooKeeper(name);
     if (definition.isPresent() && metastore.drop(name)) {
       LOG.warn(
-          "Scheduled query {} is blocked by a run that no coordinator executes; creating the query again in the metastore",
+          "Scheduled query {} is blocked by a run that no coordinator is executing; creating the"
+              + " query again in the metastore",
           name);
       StoredSchedule stored = definition.get().toStored(Optional.of(nextRun));
       // The metastore ignores the given time when it creates a query. Create the query disabled,

@@ -44,9 +44,10 @@ public final class CallSequence {
   }
 
   /**
-   * Starts tracking a session that has moved here from another coordinator. Records the session's
-   * OpenSession call as number 1. The first call that arrives here then shows that the numbers
-   * increase, so its number can already identify a retry.
+   * Starts tracking a session that has moved here from another coordinator. Assumes that the
+   * session's OpenSession call had the number 1. The first call that arrives here has a higher
+   * number, and thus proves that the numbers increase. A retry of that first call can therefore
+   * already be recognized.
    */
   public synchronized void continueFromOtherCoordinator() {
     if (lastNumber == 0) {

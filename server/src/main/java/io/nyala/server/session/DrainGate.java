@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * Sends clients to other coordinators while this coordinator drains, that is, finishes its work
- * before it stops. A refused call has not run. Calls that continue an open operation are never
- * refused. Thread-safe.
+ * before it stops. The gate does so by refusing calls before they run. Calls that continue an open
+ * operation are never refused. Thread-safe.
  */
 public final class DrainGate {
   private final Set<UUID> redirectedSessions = ConcurrentHashMap.newKeySet();
@@ -68,6 +68,6 @@ public final class DrainGate {
     return new NyalaException(
         ErrorCode.TRY_ANOTHER_COORDINATOR,
         "This coordinator is draining and takes no new work, so the request has not run. Connect"
-            + " to another coordinator, or try again after this one has restarted.");
+            + " to another coordinator, or try again after this coordinator has restarted.");
   }
 }

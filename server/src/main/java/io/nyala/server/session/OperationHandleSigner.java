@@ -8,8 +8,8 @@ import java.util.UUID;
 
 /**
  * Signs and verifies the operation handles of one session that can move to another coordinator.
- * Every coordinator that has the session's ZooKeeper record can verify the handles, although no
- * operation is stored.
+ * Every coordinator that has the session's ZooKeeper record can verify the handles, although the
+ * record does not list the session's operations.
  *
  * <p>A handle has the layout below. In it, the session key is not a cryptographic key, but the
  * first half of the session's public id. Takeover data is the information that another coordinator

@@ -148,7 +148,10 @@ public final class Session implements StatementSession {
     return sharing().filter(record -> record.hasStoredChangesOf(operationId)).isPresent();
   }
 
-  /** Records that a query was opened whose result another coordinator could continue. */
+  /**
+   * Records that the client has opened a continuable query, that is, a query whose result another
+   * coordinator could continue.
+   */
   public void continuableReadOpened() {
     openContinuableQueryCount.incrementAndGet();
   }
@@ -336,7 +339,10 @@ public final class Session implements StatementSession {
     markUsed();
   }
 
-  /** Returns whether no operation is running, and no call has arrived for this time. */
+  /**
+   * Returns whether no operation is running, and no call has arrived for longer than {@code
+   * timeout}.
+   */
   public boolean isIdleFor(Duration timeout) {
     return runningOperations.get() == 0
         && Duration.between(lastUsedAt, clock.instant()).compareTo(timeout) > 0;

@@ -63,9 +63,10 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
   }
 
   /**
-   * Declares that the statement works under impersonation. The statement must either not use HDFS,
-   * or access HDFS as the user who runs the statement. Statements without this declaration are
-   * refused if impersonation is on.
+   * Declares that the statement works under impersonation. Impersonation means that HDFS is
+   * accessed as the end user instead of as the service user. The statement must either not use
+   * HDFS, or access HDFS as the user who runs the statement. Statements without this declaration
+   * are refused if impersonation is on.
    */
   public final E allowUnderImpersonation() {
     impersonationSupported = true;
@@ -115,7 +116,7 @@ public abstract sealed class AbstractStatementEntry<S, E extends AbstractStateme
         : decidingClauseExtractor.apply(type.cast(statement));
   }
 
-  /** Returns the statement's name in messages. */
+  /** Returns the name by which error messages refer to the statement. */
   final String name() {
     return forms.isEmpty() ? type.getSimpleName() : forms.get(0).text();
   }

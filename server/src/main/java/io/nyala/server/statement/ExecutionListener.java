@@ -33,8 +33,9 @@ public interface ExecutionListener {
   void progress(QueryProgress progress);
 
   /**
-   * Receives each privilege on a table or view that was granted to the statement, possibly more
-   * than once. Temporary tables are not reported, nor are the tables that a view reads.
+   * Called for each privilege check on a table or view that the statement has passed, possibly more
+   * than once for the same privilege. Temporary tables are not reported, nor are the tables that a
+   * view reads.
    */
   default void authorized(AccessAction action, TableName table) {}
 
@@ -67,8 +68,8 @@ public interface ExecutionListener {
   default void profile(QueryProfile profile) {}
 
   /**
-   * Receives the new files after an INSERT into a plain or transactional table has committed. Their
-   * partition names are data from tables, and must not be logged.
+   * Receives the new files after an INSERT into a plain or transactional table has committed. The
+   * partition names of these files contain values from the table, and must not be logged.
    */
   default void committed(List<WrittenFile> files) {}
 

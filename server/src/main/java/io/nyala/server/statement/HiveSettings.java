@@ -69,7 +69,8 @@ public final class HiveSettings {
     }
 
     /**
-     * Returns the only value that the setting accepts. Call it only if {@link #isFixed} is true.
+     * Returns the only value that the setting accepts. Call this method only if {@link #isFixed} is
+     * true.
      */
     public String fixedValue() {
       return values.get(0);

@@ -20,8 +20,9 @@ public record QueryProgress(List<Stage> stages) {
   }
 
   /**
-   * The progress of one plan fragment, shown as a row of the progress bar. The four numbers count
-   * splits, or tasks if the fragment has no scan.
+   * The progress of one plan fragment, shown as a row of the progress bar. The components {@code
+   * total}, {@code completed}, {@code running} and {@code failed} count splits, or tasks if the
+   * fragment has no scan.
    *
    * @param state the fragment's state, in Hive's spelling: {@code INITED}, {@code RUNNING}, {@code
    *     SUCCEEDED}, {@code FAILED}, {@code KILLED}

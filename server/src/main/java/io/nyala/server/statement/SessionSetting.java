@@ -310,7 +310,10 @@ public enum SessionSetting {
     return Arrays.stream(values()).filter(setting -> setting.key.equals(key)).findFirst();
   }
 
-  /** Returns the numeric value of this setting in the given map, or the default if it is absent. */
+  /**
+   * Returns the numeric value of this setting in the given map, or the setting's default if the map
+   * lacks the setting's key.
+   */
   public int intValueIn(Map<String, String> settings) {
     return parseNumber(normalize(settings.getOrDefault(key, defaultValue)));
   }

@@ -27,9 +27,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The session, catalog and policies as one statement sees them. The methods authorize an object by
- * name before they look the object up. A forbidden object therefore causes the same error whether
- * it exists or not.
+ * Gives one statement access to its session, its catalog snapshot and the access policies. The
+ * methods authorize an object by name before they look the object up. A forbidden object therefore
+ * causes the same error whether it exists or not.
  *
  * <p>A location is the URI of a file or directory. A normalized location is a result of {@link
  * Locations#normalize}.
@@ -64,7 +64,7 @@ public record StatementContext(
 
   /**
    * Adds the current database to a name that has none. Unlike {@link #resolve}, ignores temporary
-   * tables. Use it for objects that are never temporary or do not exist yet.
+   * tables. Use this method for objects that are never temporary or do not exist yet.
    */
   public TableName qualify(QualifiedName name) {
     return name.resolve(session.currentDatabase());
@@ -171,9 +171,9 @@ public record StatementContext(
       return false;
     }
     requireOnOverlappingTables(AccessAction.WRITE, location);
-    // Is the directory at or inside a table's directory? Look up a made-up child path, because
-    // a lookup of the directory itself
-    // would also find the tables in its subdirectories.
+    // Find out whether the directory is a table's directory or lies inside one. Look up a made-up
+    // child path, because a lookup of the directory itself would also find the tables in its
+    // subdirectories.
     boolean isInsideTable = !overlappingTables.apply(location + "/_").isEmpty();
     if (!isInsideTable
         && pathFinder.find(location, path -> isVisibleToReaders(location, path)).isPresent()) {
@@ -402,8 +402,8 @@ public record StatementContext(
 
   /**
    * Returns whether the user may read every column of every row without masks. A user without this
-   * access must not see figures that depend on all rows, such as the size of the files. This check
-   * is not audited.
+   * access must not see statistics that depend on all rows, such as the size of the files. This
+   * check is not audited.
    */
   public boolean mayReadAllData(TableSnapshot table) {
     return !hasRowFilterOrMask(table)

@@ -73,13 +73,13 @@ public final class StatementRegistry {
       return new StatementEntry<>(StatementRegistry.this, section, type).form(form, example);
     }
 
-    /** Declares a change of ALTER TABLE; see {@link #on}. */
+    /** Declares one form of ALTER TABLE, such as ADD COLUMNS; see {@link #on}. */
     public <C extends TableChange> TableChangeEntry<C> change(
         Class<C> type, String form, String example) {
       return new TableChangeEntry<>(StatementRegistry.this, section, type).form(form, example);
     }
 
-    /** Declares a change of ALTER DATABASE; see {@link #on}. */
+    /** Declares one form of ALTER DATABASE; see {@link #on}. */
     public <C extends DatabaseChange> DatabaseChangeEntry<C> databaseChange(
         Class<C> type, String form, String example) {
       return new DatabaseChangeEntry<>(StatementRegistry.this, section, type).form(form, example);
@@ -145,7 +145,8 @@ public final class StatementRegistry {
   }
 
   /**
-   * Requires that a statement, or a change of ALTER, works under impersonation.
+   * Requires that a statement, or one form of ALTER TABLE or ALTER DATABASE, works under
+   * impersonation.
    *
    * @throws NyalaException NOT_SUPPORTED if the statement's entry does not declare support for
    *     impersonation

@@ -22,7 +22,7 @@ public record StatementScope(
     this(context, snapshot, listener, WriteMarks.NONE);
   }
 
-  /** Returns this scope for an INSERT or LOAD DATA that commits marks. */
+  /** Returns a copy of this scope in which an INSERT or LOAD DATA commits the given marks. */
   public StatementScope withMarks(WriteMarks newMarks) {
     return new StatementScope(context, snapshot, listener, newMarks);
   }

@@ -68,9 +68,8 @@ public final class StatementSecrets {
         String value = statement.substring(start + 1, Math.min(end, start + MAX_EXAMINED_LENGTH));
         boolean isComplete = value.endsWith(String.valueOf(first));
         value = isComplete ? value.substring(0, value.length() - 1) : value;
-        // Hide every truncated URL. Long statements are cut off, so a URL may lack the "@" by which
-        // its
-        // password is recognized.
+        // Hide every truncated URL. Long statements are truncated before they are recorded, so a
+        // URL may lack the "@" by which its password is recognized.
         boolean isCutUrl = !isComplete && (value.startsWith("jdbc:") || value.contains("://"));
         isInSecret = isInSecret || isCutUrl || RemoteTables.isSecret(key, value);
         if (isInSecret) {

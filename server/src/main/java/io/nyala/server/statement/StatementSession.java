@@ -64,8 +64,8 @@ public interface StatementSession {
   }
 
   /**
-   * Returns the planner context with the input tables that exist only for this statement, such as
-   * the rows that a client has posted over HTTP.
+   * Returns the planner context, extended by the input tables that exist only for this statement,
+   * such as the rows that a client has posted over HTTP.
    */
   default PlannerContext addInputs(PlannerContext context) {
     return context;

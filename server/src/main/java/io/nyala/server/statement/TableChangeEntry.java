@@ -53,8 +53,8 @@ public final class TableChangeEntry<C extends TableChange>
   }
 
   /**
-   * Turns off the default check that the user has SELECT on every column. Use it if the change does
-   * not need that privilege, or if the handler checks the privilege where necessary.
+   * Turns off the default check that the user has SELECT on every column. Call this method if the
+   * change does not need that privilege, or if the handler checks the privilege where necessary.
    *
    * <p>The default check is needed because policies refer to tables and columns by name. Without
    * the check, a user could bypass a policy by renaming a column or by changing how the files are

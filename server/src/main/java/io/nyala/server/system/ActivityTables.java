@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the system tables that show queries, executors and tables. If the metastore already has
- * a table of the same name in its own database {@code sys}, the system table is not registered.
+ * Registers the system tables that show queries, executors and the catalog's tables. The metastore
+ * may have a database {@code sys} of its own. If that database has a table with the name of a
+ * system table, the system table is not registered.
  */
 public final class ActivityTables {
   private static final Logger LOG = LoggerFactory.getLogger(ActivityTables.class);
@@ -52,7 +53,10 @@ public final class ActivityTables {
         Optional.of(tables.operatorRule()));
   }
 
-  /** Adds {@code sys.executors}. Reading it needs a policy on the database {@code sys}. */
+  /**
+   * Adds {@code sys.executors}. A user can read this table only if an access policy on the database
+   * {@code sys} permits it.
+   */
   public void addExecutors(ExecutorTable executors) {
     addTable(
         ExecutorTable.NAME,

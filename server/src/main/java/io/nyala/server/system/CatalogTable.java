@@ -30,7 +30,10 @@ import java.util.stream.Stream;
  * or its partitions are loaded only if the query reads a column that needs them.
  */
 final class CatalogTable {
-  /** The columns that come from one listing of the whole metastore. */
+  /**
+   * The columns whose values come from a single listing of all tables in the metastore, without
+   * loading any table.
+   */
   private static final List<Column> LISTED_COLUMNS =
       List.of(
           column("database_name", "string", "database of the table"),

@@ -48,7 +48,7 @@ public record ExecutorTable(
 
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Returns the rows. Blocks until all executors have answered, or for two seconds. */
+  /** Returns the rows. Blocks until all executors have answered, but for at most two seconds. */
   List<Map<String, Object>> rows() {
     List<CompletableFuture<Map<String, Object>>> rows = new ArrayList<>();
     for (RegisteredExecutor executor : executors.get()) {

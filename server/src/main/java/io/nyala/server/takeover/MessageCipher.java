@@ -12,8 +12,9 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts and authenticates small messages with AES-GCM. Decrypting a message requires the key and
- * the context with which it was encrypted. The context is a string that says where the message
- * belongs, such as a file name. Immutable.
+ * the context with which it was encrypted. The context is a string that names the place where the
+ * message is stored or used, such as a file name. It serves as GCM's additional authenticated data.
+ * Immutable.
  */
 public final class MessageCipher {
   private static final int NONCE_BYTES = 12;
@@ -72,7 +73,8 @@ public final class MessageCipher {
   /**
    * Encrypts a message.
    *
-   * @param context says where the message belongs; it is authenticated, but not part of the result
+   * @param context names the place where the message is stored or used; the context is
+   *     authenticated, but not part of the result
    */
   public byte[] encrypt(byte[] content, String context) {
     byte[] nonce = new byte[NONCE_BYTES];

@@ -22,7 +22,7 @@ import java.util.Set;
  * {@link StoreUnavailableException}. Thread-safe.
  */
 public final class SharedStore {
-  /** The largest content of a record. ZooKeeper refuses requests of about 1 MB and more. */
+  /** The maximum size of a record's content. ZooKeeper refuses requests of about 1 MB and more. */
   public static final int MAX_CONTENT_BYTES = 512 << 10;
 
   public static final int ANY_VERSION = VersionedRecords.ANY_VERSION;
@@ -45,7 +45,9 @@ public final class SharedStore {
         coordinatorName + "_" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
   }
 
-  /** Returns the id of this run of the coordinator. Each start of the process has a new one. */
+  /**
+   * Returns the id of this run of the coordinator. The process gets a new id each time it starts.
+   */
   public String instanceId() {
     return instanceId;
   }
@@ -101,7 +103,10 @@ public final class SharedStore {
     return records.create(name, encrypt(name, 0, content));
   }
 
-  /** Replaces a record that has the given version. The record then has {@code version + 1}. */
+  /**
+   * Replaces a record if it still has the given version, and returns whether it was replaced. The
+   * new version is {@code version + 1}.
+   */
   public boolean replace(String name, int version, byte[] content) {
     if (version < 0) {
       throw new IllegalArgumentException("A replacement needs the record's version");

@@ -96,8 +96,8 @@ final class CallSuspension {
 
   /**
    * Starts asynchronous work and returns its result, suspending the call until the work is done.
-   * However often the call runs, {@code start} runs once. Only one result is remembered, so a call
-   * may use either this method or {@link #once}, and only in one place.
+   * {@code start} runs only once, even if the call runs several times. Only one result is
+   * remembered, so a call may use either this method or {@link #once}, and only in one place.
    */
   @SuppressWarnings("unchecked") // an earlier run of this call has stored a future of the same type
   <T> T await(Supplier<CompletableFuture<T>> start) {

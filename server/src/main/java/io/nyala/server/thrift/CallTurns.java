@@ -46,6 +46,7 @@ final class CallTurns {
         .map(operation -> request(operation.workload().claimant(operation.session().sessionId())));
   }
 
+  /** Returns the pool, user and session on whose behalf a session's calls ask for a processor. */
   private Claimant claimantOf(Session session) {
     ActivePools pools = operations.scheduler().pools();
     ResourcePool pool = pools.select(session.poolRequest(session.settings()), StatementKind.OTHER);

@@ -97,7 +97,7 @@ final class ClientCalls extends MetadataCalls {
   private static final Duration PIPELINED_STATUS_WAIT = Duration.ofMillis(100);
 
   /**
-   * Configuration key in the OpenSession response. The key announces a Nyala extension of the
+   * The configuration key with which the OpenSession response announces a Nyala extension of the
    * protocol. With the extension, an all-zero operation handle refers to the connection's most
    * recent operation. A client can thus send its status, fetch and close calls in the same message
    * as ExecuteStatement, before it knows the real handle.
@@ -261,8 +261,10 @@ final class ClientCalls extends MetadataCalls {
    * The operation to which a call refers. It is looked up once, when the call arrives, and is kept
    * while the call is suspended.
    *
-   * @param callNumber see {@link #reliableSequenceNumber}
-   * @param arrivalNumber see {@link Operation#recordFetchArrival}; 0 if the call fetches no rows
+   * @param callNumber the Thrift sequence number by which a retry is recognized; see {@link
+   *     #reliableSequenceNumber}
+   * @param arrivalNumber the number of this fetch in the order of arrival, see {@link
+   *     Operation#recordFetchArrival}; 0 if the call fetches no rows
    */
   private record CallTarget(Operation operation, int callNumber, long arrivalNumber) {}
 

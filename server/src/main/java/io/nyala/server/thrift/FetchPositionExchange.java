@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * says which rows of a result the client has received. Another coordinator needs the position to
  * take over (continue) the result.
  *
- * <p>A client that numbers its calls over HTTP gets positions in a {@link PositionCookie}. Other
- * clients get positions as an info message in the status, and Nyala's driver returns them in an
- * additional field of FetchResults. Only a {@link ContinuableRead} has positions.
+ * <p>An HTTP client that sends Thrift sequence numbers gets positions in a {@link PositionCookie}.
+ * Other clients get positions as an info message in the status, and Nyala's driver returns them in
+ * an additional field of FetchResults. Only a {@link ContinuableRead}, that is, a query or metadata
+ * call that another coordinator can continue, has positions.
  *
  * <p>Serves one call at a time. Successive calls may use different threads.
  */
@@ -101,8 +102,8 @@ final class FetchPositionExchange {
   }
 
   /**
-   * Lets another coordinator continue a new statement, if the statement only reads and its session
-   * can be taken over.
+   * Prepares a new statement so that another coordinator can continue it later, if the statement
+   * only reads and its session can be taken over.
    */
   void prepare(Operation operation, StatementRequest request) {
     operations
@@ -113,7 +114,8 @@ final class FetchPositionExchange {
   }
 
   /**
-   * Lets another coordinator continue a new metadata call, if the call's session can be taken over.
+   * Prepares a new metadata call so that another coordinator can continue it later, if the call's
+   * session can be taken over.
    */
   void prepare(Operation operation, MetadataRequest request) {
     operations

@@ -17,8 +17,8 @@ import java.util.function.Function;
 /**
  * Finds the session or operation of a Thrift handle for one client. If another coordinator owns the
  * session, this coordinator takes it over, that is, continues it from the state stored in
- * ZooKeeper. A handle that is unknown, closed, forged or another user's always gives the same
- * INVALID_HANDLE.
+ * ZooKeeper. The error is the same INVALID_HANDLE whether a handle is unknown, closed, forged or
+ * owned by another user.
  */
 final class HandleResolver {
   private final long connectionId;
@@ -140,9 +140,9 @@ final class HandleResolver {
   }
 
   /**
-   * Requires that an operation is still open after a call has waited for it. If the session has
-   * moved to another coordinator, this method does not take it back, because the client may have
-   * abandoned the call and moved to another coordinator.
+   * Checks that an operation is still open after a call has waited for it. If the session has moved
+   * to another coordinator, this method does not take the session back, because the client may have
+   * abandoned the call and continued there.
    *
    * @throws NyalaException TRY_ANOTHER_COORDINATOR if the session has moved; else INVALID_HANDLE
    */
@@ -153,7 +153,7 @@ final class HandleResolver {
     if (takeover.isPresent() && !takeover.get().canServeLocally(operation.session())) {
       throw new NyalaException(
           ErrorCode.TRY_ANOTHER_COORDINATOR,
-          "The session has left this coordinator while the call waited. The call has had no"
+          "The session has left this coordinator while the call was waiting. The call has had no"
               + " effect; send it again.");
     }
     throw new NyalaException(

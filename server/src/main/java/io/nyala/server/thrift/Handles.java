@@ -24,7 +24,7 @@ final class Handles {
   private Handles() {}
 
   /**
-   * The parts of a handle as a client sent them. None is verified yet.
+   * The parts of a handle as a client sent them. The server has not verified these parts yet.
    *
    * @param encryptedTakeoverData the bytes that follow the secret of an operation handle: encrypted
    *     data from which another coordinator can continue the operation. See {@link

@@ -33,7 +33,10 @@ import org.apache.hive.service.rpc.thrift.TSessionHandle;
 import org.apache.hive.service.rpc.thrift.TStatus;
 import org.jspecify.annotations.Nullable;
 
-/** The part of {@link ClientCalls} that lists databases, tables, columns, keys and functions. */
+/**
+ * Implements the Thrift calls that list databases, tables, columns, keys and functions. The
+ * subclass {@link ClientCalls} implements the other calls.
+ */
 @SuppressWarnings("MethodName") // Thrift's interface defines the method names
 abstract class MetadataCalls implements TCLIService.Iface {
   private final OperationService operations;
@@ -60,7 +63,7 @@ abstract class MetadataCalls implements TCLIService.Iface {
    */
   abstract void awaitTurn(@Nullable TSessionHandle handle);
 
-  /** Runs a call whose response holds nothing but a status. */
+  /** Runs a call and returns its Thrift status: success, or an error status if the call throws. */
   static TStatus runForStatus(Runnable call) {
     try {
       call.run();

@@ -22,9 +22,9 @@ final class SessionConfiguration {
       Set.of(PROXY_USER_KEY, HIVECONF_PREFIX + PROXY_USER_KEY, "impala.doas.user");
 
   /**
-   * The key with which a client on a binary connection asks for a session that other coordinators
-   * can continue. The response to OpenSession contains the same key if other coordinators can
-   * continue the session.
+   * The key with which a client of the binary (non-HTTP) Thrift transport asks for a session that
+   * other coordinators can continue. The response to OpenSession contains the same key if other
+   * coordinators can continue the session.
    */
   static final String TAKEOVER_KEY = "nyala.session.takeover";
 

@@ -35,9 +35,10 @@ import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes Thrift messages and passes them to the {@link ClientCalls} of their connection. That
- * object holds the authenticated user, so the user need not be kept in a thread-local variable. The
- * transport passes the messages of each connection to this class in order.
+ * Decodes Thrift messages and passes them to the {@link ClientCalls} of their connection. The
+ * {@code ClientCalls} object holds the authenticated user, so the user need not be kept in a
+ * thread-local variable. The transport passes the messages of each connection to this class in
+ * order.
  */
 public final class ThriftEndpoint implements MessageHandler {
   /**
@@ -74,7 +75,9 @@ public final class ThriftEndpoint implements MessageHandler {
     this.tokens = tokens;
   }
 
-  /** Lets sessions move between this coordinator and others. Call it before the ports open. */
+  /**
+   * Lets sessions move between this coordinator and others. Call this method before the ports open.
+   */
   public ThriftEndpoint withTakeover(SessionTakeover sessionTakeover) {
     sessionTakeoverIfEnabled = Optional.of(sessionTakeover);
     return this;
@@ -101,7 +104,10 @@ public final class ThriftEndpoint implements MessageHandler {
     (calls == null ? CostMeter.NONE : calls.currentMeter()).runWithoutIo(encryption);
   }
 
-  /** Answers each call with QUEUE_FULL, which tells the client to try again. */
+  /**
+   * Refuses a connection beyond the connection limit. Answers each call of the message with
+   * QUEUE_FULL, which tells the client to try again.
+   */
   @Override
   public @Nullable ByteBuffer refuse(Peer peer, ByteBuffer message, int maxConnections)
       throws TException {
@@ -173,7 +179,10 @@ public final class ThriftEndpoint implements MessageHandler {
     return new ThriftMessage(calls, message, calls::setCurrentCallHeader, workers).process();
   }
 
-  /** Runs a message to its end, with the calling thread as its only worker. */
+  /**
+   * Runs all calls of a message and returns the reply. The calling thread is the only worker
+   * thread.
+   */
   private static @Nullable ByteBuffer onCallingThread(
       Function<Executor, CompletableFuture<@Nullable ByteBuffer>> start) throws TException {
     BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();

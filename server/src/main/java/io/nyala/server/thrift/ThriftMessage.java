@@ -79,8 +79,8 @@ final class ThriftMessage {
   }
 
   /**
-   * Runs the calls, and then gives up the permission to use a processor (the turn). The turn also
-   * ends if a call is suspended to wait for something other than the turn.
+   * Runs the calls, and then gives up the permission to use a processor (the turn). If a call is
+   * suspended, the turn ends too, unless the call is still waiting for that turn to be granted.
    */
   private void runRemainingCallsAndEndTurn() throws TException {
     boolean waitsForTurn = false;

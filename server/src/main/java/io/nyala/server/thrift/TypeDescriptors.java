@@ -15,8 +15,8 @@ import org.apache.hive.service.rpc.thrift.TTypeQualifierValue;
 import org.apache.hive.service.rpc.thrift.TTypeQualifiers;
 
 /**
- * Describes result schemas in Thrift. Every column, even one of a nested type, is described by a
- * TPrimitiveTypeEntry; DECIMAL, CHAR and VARCHAR have type qualifiers.
+ * Converts result schemas to their Thrift form. Every column, even one of a nested type, is
+ * described by a TPrimitiveTypeEntry; DECIMAL, CHAR and VARCHAR have type qualifiers.
  */
 final class TypeDescriptors {
   private TypeDescriptors() {}

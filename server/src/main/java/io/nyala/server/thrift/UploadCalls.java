@@ -73,8 +73,8 @@ final class UploadCalls {
   }
 
   /**
-   * Answers a chunk for a statement that takes no more chunks. Returns the statement's error, or
-   * STILL_EXECUTING until that error is known, so that the client repeats the call.
+   * Answers an upload call for a statement that accepts no more chunks. Returns the statement's
+   * error, or STILL_EXECUTING until that error is known, so that the client repeats the call.
    */
   private static TStatus answerAfterClose(Operation operation) throws InterruptedException {
     return operation.awaitRowsOrEnd(OFFER_TIMEOUT).isTerminal() || operation.hasResultSet()
@@ -84,6 +84,7 @@ final class UploadCalls {
 
   private static NyalaException takesNoFilesError() {
     return new NyalaException(
-        ErrorCode.PROTOCOL_ERROR, "The client sent bytes for a statement that takes no more files");
+        ErrorCode.PROTOCOL_ERROR,
+        "The client sent bytes for a statement that accepts no more files");
   }
 }

@@ -12,10 +12,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that a client sends for one statement. The threads of the client's calls {@linkplain
- * #offer offer} chunks, and the statement's thread {@linkplain #receive receives} them. A chunk is
- * accepted only while the statement waits for one. The server therefore stores no bytes before the
- * statement is authorized, and an upload holds at most one chunk in memory. Thread-safe.
+ * Passes the files that a client uploads for one LOAD DATA LOCAL statement to that statement. The
+ * threads of the client's calls {@linkplain #offer offer} chunks, and the statement's thread
+ * {@linkplain #receive receives} them. A chunk is accepted only while the statement is waiting for
+ * a chunk. The server therefore stores no bytes before the statement is authorized, and an upload
+ * holds at most one chunk in memory. Thread-safe.
  */
 public final class StatementUpload {
   @GuardedBy("this")
@@ -34,7 +35,7 @@ public final class StatementUpload {
 
   /** The result of {@link #offer}. */
   public enum Answer {
-    /** The statement has the chunk, from this call or from an earlier one. */
+    /** The statement has accepted the chunk, in this call or in an earlier call. */
     ACCEPTED,
     /** The statement is not ready for a chunk yet. The client must send the chunk again. */
     BUSY,

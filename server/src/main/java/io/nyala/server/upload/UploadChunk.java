@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One piece of the files that a client sends for LOAD DATA LOCAL. The protocol is an extension of
- * HiveServer2's:
+ * One piece of the files that a client sends for LOAD DATA LOCAL. The upload protocol extends
+ * HiveServer2's Thrift protocol:
  *
  * <ol>
  *   <li>The client calls ExecuteStatement asynchronously, with {@link #ANNOUNCEMENT_KEY} among the
@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  * <p>The server never asks for a file by name, so it cannot make the client send other files.
  *
  * @param operationId the public part of the statement's operation handle
- * @param number counts the chunks of a statement from 0, so that a repeated call is recognized
+ * @param number the chunk's sequence number within the statement, starting at 0, so that a repeated
+ *     call is recognized
  * @param fileName the name of the file for a chunk of kind FILE; empty for the other kinds
  */
 @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
@@ -42,13 +43,13 @@ public record UploadChunk(UUID operationId, long number, Kind kind, String fileN
           "nyala/(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})/(\\d{1,18})/(file|data|end)/(.{0,4096})",
           Pattern.DOTALL);
 
-  /** What a chunk does. */
+  /** The role of a chunk in the upload. */
   public enum Kind {
     /** Begins a file, and holds its first bytes. */
     FILE,
     /** Holds further bytes of the current file. */
     DATA,
-    /** Tells that all files are complete. */
+    /** Signals that all files are complete. */
     END
   }
 

@@ -15,7 +15,7 @@ public interface LiveStatement {
     return "";
   }
 
-  /** Returns the name that the client has given itself; empty if there is none. */
+  /** Returns the application name that the client has reported; empty if there is none. */
   default String application() {
     return "";
   }

@@ -23,8 +23,8 @@ public final class QueryIds {
   }
 
   /**
-   * Returns the time in an id, in milliseconds since the epoch and rounded down to a second.
-   * Returns empty if the id has another form.
+   * Returns the creation time that is encoded in an id, in milliseconds since the epoch and rounded
+   * down to a second. Returns empty if the id has another form.
    */
   public static OptionalLong timeIn(String queryId) {
     Matcher id = FORM.matcher(queryId);

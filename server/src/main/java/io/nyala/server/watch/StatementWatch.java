@@ -23,8 +23,8 @@ public interface StatementWatch {
   default void authorized(AccessAction action, TableName table) {}
 
   /**
-   * Called when a run on the executors begins. The query profile can be built from {@code source}
-   * at any later time, on any thread.
+   * Is called when the statement begins a run on the executors. The query profile can be built from
+   * {@code source} at any later time, on any thread.
    */
   default void running(ProfileSource source) {}
 
@@ -34,7 +34,10 @@ public interface StatementWatch {
    */
   default void profile(QueryProfile profile) {}
 
-  /** Returns whether the lineage of a query, or of a write, should be computed. */
+  /**
+   * Returns whether this listener needs the statement's lineage. {@code isWrite} is true for a
+   * write and false for a query.
+   */
   default boolean wantsLineage(boolean isWrite) {
     return false;
   }
@@ -45,8 +48,8 @@ public interface StatementWatch {
   /**
    * Receives the statement's cost on the coordinator and the executors, just before {@link #ended}.
    *
-   * @param isProtected whether the cost must be hidden from the statement's user, because it would
-   *     reveal the amount of data that policies hide
+   * @param isProtected whether the cost must be hidden from the statement's user, because the cost
+   *     would reveal how much data the security policies hide from that user
    */
   default void cost(Cost cost, boolean isProtected) {}
 

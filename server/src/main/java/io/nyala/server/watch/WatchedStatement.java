@@ -4,11 +4,13 @@ import io.nyala.server.workload.StatementWorkload;
 import io.nyala.spi.security.UserIdentity;
 
 /**
- * What is known about a statement before it is compiled.
+ * Describes a statement to its observers (metrics and lineage collectors), with the facts that are
+ * known before compilation.
  *
  * @param database the current database of the session
  * @param text the text as the client sent it, with literals and possibly with passwords
- * @param workload the resource pool of the statement, and its waits in queues so far
+ * @param workload the resource pool of the statement, and how long the statement has waited in
+ *     queues so far
  * @param live gives access to the statement's session and to its current state
  */
 public record WatchedStatement(

@@ -26,7 +26,7 @@ final class ActiveRequests {
   private int totalCount;
 
   /**
-   * Runs an action as an active request of a user.
+   * Runs an action, and counts it against the user's limit and the total limit while it runs.
    *
    * @throws WebException with status 429 if a limit is reached
    */

@@ -208,12 +208,18 @@ public final class BrowserLogins {
         .path("/api");
   }
 
-  /** Browsers share cookies among the ports of a host, so the name includes the port. */
+  /**
+   * Returns the name of the login cookie. Browsers share cookies among the ports of a host, so the
+   * name includes the port.
+   */
   private static String cookieName(Request request) {
     return "nyala.web." + Request.getLocalPort(request);
   }
 
-  /** Logs and audits the reason for a refused login. The user sees only {@code message}. */
+  /**
+   * Logs and audits the reason for a refused login, and returns the error to throw. The user sees
+   * only {@code message}.
+   */
   private WebException auditedRefusalError(Request request, String reason, String message) {
     String address = Request.getRemoteAddr(request);
     LOG.info("a login to the web interface from {} was refused: {}", address, reason);

@@ -36,7 +36,7 @@ final class LoginCodes {
     this.clock = clock;
   }
 
-  /** Returns a new code that logs in as {@code owner}. */
+  /** Returns a new code with which a browser can log in as {@code owner}. */
   synchronized String issue(AuthenticatedName owner) {
     Instant now = clock.instant();
     codes.values().removeIf(issued -> !now.isBefore(issued.expiresAt()));
@@ -55,7 +55,7 @@ final class LoginCodes {
     return code;
   }
 
-  /** Uses a code up, and returns its owner; empty if the code is unknown, used or expired. */
+  /** Invalidates a code and returns its owner; empty if the code is unknown, used or expired. */
   synchronized Optional<AuthenticatedName> redeem(String code) {
     return Optional.ofNullable(codes.remove(code))
         .filter(issued -> clock.instant().isBefore(issued.expiresAt()))

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Serves the data for the page of one query and for the comparison of two runs. The query history
- * decides what the caller may see. A request for a query that the caller may not see gets the same
- * answer as a request for an unknown query.
+ * Serves the data for the web page of one query, and for the comparison of two runs of a statement.
+ * The query history decides what the caller may see. A request for a query that the caller may not
+ * see gets the same answer as a request for an unknown query.
  */
 public final class QueryProfileRoutes {
   private static final int MAX_OTHER_RUNS = 10;

@@ -49,8 +49,8 @@ public final class WebHandler extends Handler.Abstract {
 
   /**
    * The request header that holds the code of a login link. The code is not sent in the body,
-   * because the server would then have to read bodies before authentication. Anybody could block a
-   * thread by sending a body slowly.
+   * because the server would then have to read bodies before authentication. Anybody could then
+   * block a thread by sending a body slowly.
    */
   private static final String LOGIN_CODE_HEADER = "X-Nyala-Login-Code";
 

@@ -37,7 +37,10 @@ public final class WebRoutes {
 
   private final List<Route> routes = new CopyOnWriteArrayList<>();
 
-  /** Adds a route for GET. The action must change nothing, because other sites can trigger it. */
+  /**
+   * Adds a route for GET. The action must have no side effects, because a page of another site can
+   * make a browser send a GET request.
+   */
   public void get(String pattern, RouteAction action) {
     add("GET", pattern, action);
   }

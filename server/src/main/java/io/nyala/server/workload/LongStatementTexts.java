@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Limits the total length of the long SQL texts that have not been compiled yet. Short texts are
- * not counted, because the limit on the number of statements bounds their memory. Thread-safe.
+ * not counted, because the limit on the number of statements already bounds the memory that short
+ * texts take. Thread-safe.
  */
 final class LongStatementTexts {
   private static final int MAX_SHORT_LENGTH = 16_384;
@@ -45,8 +46,7 @@ final class LongStatementTexts {
     if (length > 0 && usedCharacters > 0 && usedCharacters + length > limitCharacters) {
       throw new NyalaException(
           ErrorCode.QUEUE_FULL,
-          ("The statement queue is full: long statements of %d characters in all wait for their"
-                  + " compilation, and there is no room for %d more. The statement was not"
+          ("The statement queue is full: long statements with a total of %d characters are waiting to be compiled, and there is no room for %d more characters. The statement was not"
                   + " started. Try again later, or shorten the statement.")
               .formatted(usedCharacters, length));
     }

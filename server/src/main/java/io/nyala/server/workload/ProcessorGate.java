@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * CPU share, and a light pool is below its share (see {@link ProcessorShares}).
  *
  * <ul>
- *   <li>Work of a light pool never waits. Neither does any work while there is no light pool.
- *   <li>While a light pool has a statement or a call, heavy pools leave some processors free.
+ *   <li>Work of a light pool never waits. While there is no light pool, no work waits at all.
+ *   <li>While a light pool has a running statement or client call, heavy pools leave some
+ *       processors free.
  *   <li>While a light pool is idle between two statements, heavy pools run at most one task per
  *       processor. The light pool's next statement then does not have to compete with many runnable
  *       threads. A short statement counts as one task from its compilation to its end.
@@ -158,7 +159,10 @@ public final class ProcessorGate {
     this.shares = new ProcessorShares(processors, reservedProcessors, GRACE_PERIOD, clock);
   }
 
-  /** Asks for a processor. */
+  /**
+   * Requests a turn, that is, the permission to use a processor, for a task of the claimant's pool.
+   * Does not block.
+   */
   public Turn request(Claimant claimant) {
     Turn turn;
     synchronized (lock) {

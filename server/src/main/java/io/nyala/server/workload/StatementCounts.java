@@ -66,7 +66,8 @@ final class StatementCounts {
     throw new NyalaException(
         ErrorCode.QUEUE_FULL,
         ("The statement queue is full: the coordinator runs at most %d statements and queues %d,"
-                + " and user %s has %d of them. The statement was not started. Try again later, or"
+                + " and user %s has %d of these statements. The statement was not started. Try"
+                + " again later, or"
                 + " ask an administrator to raise nyala.operation.waiting.limit.")
             .formatted(maxRunning, maxWaiting, user, countsByUser.getOrDefault(user, 0)));
   }

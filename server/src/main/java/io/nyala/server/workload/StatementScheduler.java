@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 public final class StatementScheduler implements AutoCloseable {
 
   /**
-   * The number of threads that are reserved for administrators. Also the minimum number of spare
-   * compilation threads for users who have no running compilation.
+   * The number of threads that are reserved for administrators. It is also the minimum number of
+   * spare compilation threads for users who have no running compilation.
    */
   private static final int EXTRA_THREADS_BEYOND_LIMIT = 4;
 
@@ -69,7 +69,10 @@ public final class StatementScheduler implements AutoCloseable {
   private final ProcessorGate processorGate;
   private volatile Consumer<PoolShare> lightPoolListener = pool -> {};
 
-  /** An accepted statement. */
+  /**
+   * A statement that the scheduler has accepted. It counts against the scheduler's limits until
+   * {@link #end} is called.
+   */
   public final class AcceptedStatement {
     private final StatementWorkload workload;
     private final Claimant claimant;
@@ -149,11 +152,13 @@ public final class StatementScheduler implements AutoCloseable {
     }
 
     /**
-     * Runs the execution on a thread of the scheduler. Handles cancellation like {@link #compile}.
+     * Executes the compiled statement on a thread of the scheduler. Handles cancellation like
+     * {@link #compile}.
      */
     public void run(Runnable task) {
       releaseTextReservation.run();
-      // The task calls endWait() under this lock. Holding it here makes beginWait() come first.
+      // The task calls endWait() under this lock. Holding the lock here makes beginWait() come
+      // first.
       synchronized (this) {
         FairThreadPool.Submission submission = submit(statementThreads, () -> endWaitAndRun(task));
         workload.setThreadSlotRelease(submission::releaseSlot);
@@ -295,7 +300,7 @@ public final class StatementScheduler implements AutoCloseable {
     return statementThreads.waitingCount();
   }
 
-  /** Returns how many statements have been refused since the start. */
+  /** Returns how many statements have been refused since the coordinator started. */
   public long refusedCount() {
     return statementCountLimiter.refusedCount();
   }

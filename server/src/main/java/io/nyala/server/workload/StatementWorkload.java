@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds what workload management knows about one statement: its resource pool, its waits in queues,
- * and the warnings about the pool's limits. The statement's user may see all of it. Thread-safe.
+ * and the warnings about the pool's limits. The statement's user may see all of this information.
+ * Thread-safe.
  */
 public final class StatementWorkload {
   private static final int MAX_WARNINGS = 32;
@@ -50,7 +51,7 @@ public final class StatementWorkload {
   @GuardedBy("this")
   private boolean isKindConfirmed;
 
-  /** Returns the status of the current wait; null while the statement does not wait. */
+  /** Supplies the status of the current wait; null while the statement does not wait. */
   @GuardedBy("this")
   private @Nullable Supplier<Optional<WaitStatus>> currentWaitStatus;
 
@@ -137,8 +138,8 @@ public final class StatementWorkload {
   }
 
   /**
-   * Returns whether the given limit may apply to the statement. It may apply if the current pool
-   * has the limit, or if {@link #confirmKind} could select another pool.
+   * Returns whether the given limit may apply to the statement. The limit may apply if the current
+   * pool has it, or if {@link #confirmKind} could select another pool.
    */
   public boolean mayHaveLimit(PoolLimit limit) {
     return pool.has(limit) || pools.selectsByStatementKind();

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param position the place in the queue; 1 if the statement starts next, and 0 if there is no
  *     queue
  * @param estimatedWait the expected remaining wait. It is estimated from the run times of earlier
- *     queries, and is empty until one of them has ended
+ *     queries, and is empty until at least one query has ended
  */
 public record WaitStatus(WaitReason reason, int position, Optional<Duration> estimatedWait) {
   public static WaitStatus of(WaitReason reason, QueuePlace place) {

@@ -14,8 +14,8 @@ import java.util.Set;
  * later look-ups of the query return the same metadata, even if the table has changed.
  *
  * <p>This interface does not check privileges: before looking up a database or table, callers must
- * check the user's access to it with {@link io.nyala.spi.security.AccessControl}. Used by one
- * thread at a time. Methods may block on the metastore.
+ * check the user's access to it with {@link io.nyala.spi.security.AccessControl}. Only one thread
+ * at a time may use a snapshot. Methods may block on the metastore.
  *
  * <p>All methods throw {@link NyalaException} METASTORE_ERROR if the metastore does not answer.
  */
@@ -65,7 +65,7 @@ public interface CatalogSnapshot {
    * Returns true only if every file of these partitions is known to hold rows of a single bucket.
    * If so, the rows can be read bucket by bucket. Rows with equal values in the bucketing columns
    * then arrive together, so a join or aggregation on these columns need not redistribute the rows.
-   * Pins the list of files for the rest of the query.
+   * The call pins the list of files for the rest of the query.
    */
   default boolean isBucketed(TableSnapshot table, List<PartitionSnapshot> partitions) {
     return false;
@@ -94,7 +94,7 @@ public interface CatalogSnapshot {
 
   /**
    * Returns the materialized views that are enabled for query rewriting. Each view's name is mapped
-   * to the names of its source tables. Does not pin any of these tables.
+   * to the names of its source tables. The call does not pin any of these tables.
    */
   default Map<TableName, Set<TableName>> materializedViews() {
     return Map.of();

@@ -12,7 +12,10 @@ public final class InformationSchema {
   public static final TableName SCHEDULED_QUERIES = new TableName(NAME, "scheduled_queries");
   public static final TableName SCHEDULED_EXECUTIONS = new TableName(NAME, "scheduled_executions");
 
-  /** The column of each table that holds the user to whom a row belongs. */
+  /**
+   * The name of the column that holds the user to whom a row belongs. Each of these tables has this
+   * column.
+   */
   public static final String USER_COLUMN = "user";
 
   private InformationSchema() {}

@@ -63,7 +63,10 @@ public enum RemoteKind {
         .toList();
   }
 
-  /** Returns the kind for the word or class name after STORED BY. */
+  /**
+   * Returns the kind that a STORED BY clause names, either by a keyword such as KAFKA or by the
+   * class name of the storage handler. Returns empty for any other handler.
+   */
   public static Optional<RemoteKind> ofStoredBy(String handler) {
     return Arrays.stream(values())
         .filter(kind -> kind.name().equalsIgnoreCase(handler) || kind.handlerClass.equals(handler))

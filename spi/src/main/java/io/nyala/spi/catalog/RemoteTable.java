@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * The definition of a table whose rows are stored in another server.
  *
- * @param owner the user whose privileges on the server's URL are checked when the table is used
+ * @param owner the user whose privileges on the URL of that other server are checked when the table
+ *     is used
  * @param properties the SerDe properties and the table parameters; a table parameter overrides the
  *     SerDe property of the same name
  */
@@ -50,8 +51,8 @@ public record RemoteTable(
   }
 
   /**
-   * Returns the error for a wrong property. {@code problem} is the end of the message, such as "is
-   * missing".
+   * Returns the error for an invalid or missing property. {@code problem} is the end of the
+   * message, such as "is missing".
    */
   public NyalaException invalidProperty(String key, String problem) {
     return new NyalaException(

@@ -32,7 +32,7 @@ public record StorageFormat(
     return new StorageFormat(kind, inputFormat, outputFormat, serdeLibrary, all);
   }
 
-  /** File formats. Each has its own reader. */
+  /** The file formats. Each supported format has its own reader. */
   public enum Kind {
     ORC,
     /**

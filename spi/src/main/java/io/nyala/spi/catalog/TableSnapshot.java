@@ -119,7 +119,8 @@ public record TableSnapshot(
   }
 
   /**
-   * Throws if this is an Iceberg table. Called by statements that do not support Iceberg tables.
+   * Throws if this is an Iceberg table. Statements that do not support Iceberg tables call this
+   * method with their name, for the error message.
    *
    * @throws NyalaException NOT_SUPPORTED
    */
@@ -145,7 +146,8 @@ public record TableSnapshot(
   }
 
   /**
-   * Throws if this is a remote table. Called by statements that work on the files of a table.
+   * Throws if this is a remote table. Statements that work on the files of a table call this method
+   * with their name, for the error message.
    *
    * @throws NyalaException NOT_SUPPORTED
    */
@@ -158,7 +160,8 @@ public record TableSnapshot(
               + name
               + ", which is STORED BY "
               + remoteKind().orElseThrow()
-              + " and has no files. Use SELECT and INSERT INTO, or change the data in the other server");
+              + " and has no files. Use SELECT and INSERT INTO, or change the data on the other"
+              + " server");
     }
   }
 

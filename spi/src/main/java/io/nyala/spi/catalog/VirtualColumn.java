@@ -16,8 +16,8 @@ public enum VirtualColumn {
   /** The URI of the file that holds the row. */
   INPUT__FILE__NAME,
   /**
-   * The byte offset of the row's line in its file, as the line reader reports it. Only formats that
-   * store rows as lines support this column.
+   * The byte offset of the row's line in its file, as the line reader reports it. Only file formats
+   * that store one row per line support this column.
    */
   BLOCK__OFFSET__INSIDE__FILE,
   /** Identifies a row of a transactional table; NULL in other tables. */

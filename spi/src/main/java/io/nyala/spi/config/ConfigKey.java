@@ -32,9 +32,9 @@ public record ConfigKey<T>(
     String documentation,
     Function<String, T> parser) {
   /**
-   * Stands for an instance name within the name of a key. Such a key can be set once per instance,
-   * for example once per catalog. In the site file, the instance name replaces the placeholder. An
-   * instance name consists of lower-case letters and digits.
+   * The placeholder for an instance name within the name of a key. A key with this placeholder can
+   * be set once per instance, for example once per catalog. In the site file, the instance name
+   * replaces the placeholder. An instance name consists of lower-case letters and digits.
    */
   public static final String INSTANCE_PLACEHOLDER = "NAME";
 

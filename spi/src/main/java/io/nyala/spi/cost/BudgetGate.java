@@ -13,12 +13,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the tasks of one statement while the statement's resource pool is over its budget of
- * NameNode calls. A waiting task holds no thread. Thread-safe.
+ * Delays the tasks of one statement while the statement's resource pool is over its budget, that
+ * is, its limit on the rate of calls to the HDFS NameNode. A waiting task holds no thread.
+ * Thread-safe.
  *
  * <p>Tasks wait only while the statement can still be cancelled. A commit cannot be cancelled, so
- * it never waits. A cancellation starts all waiting tasks, so that they can free their resources.
- * Tasks also do not wait while the statement has an {@linkplain #exempt exemption}.
+ * it never waits. When the statement is cancelled, the gate starts all waiting tasks, so that they
+ * can free their resources. Tasks also do not wait while the statement has an {@linkplain #exempt
+ * exemption}.
  */
 public final class BudgetGate {
   /** A gate that never delays a task, for work that has no budget. */

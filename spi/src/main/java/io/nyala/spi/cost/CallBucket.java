@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 final class CallBucket {
   private static final long MIN_TIMER_NANOS = 1_000_000;
 
-  /** The timer fires at least this often, so that a raised budget takes effect soon. */
+  /**
+   * While tasks are waiting, the timer fires at least this often, so that an increase of the budget
+   * takes effect soon.
+   */
   private static final long MAX_TIMER_NANOS = 1_000_000_000;
 
   /** A task that waits for a token. Tasks are compared by identity. */

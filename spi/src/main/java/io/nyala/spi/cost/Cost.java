@@ -9,7 +9,8 @@ import io.nyala.spi.wire.WireWriter;
  * @param memoryByteSeconds reserved bytes, multiplied by the time for which they were reserved
  * @param readBytes bytes read from HDFS and other file systems; reads from a cache do not count
  * @param writtenBytes bytes written to these file systems, before replication
- * @param budgetWaitNanos time spent waiting for the resource pool's budget of NameNode calls
+ * @param budgetWaitNanos time spent waiting because the resource pool had exceeded its rate limit
+ *     (budget) for NameNode calls
  */
 public record Cost(
     long cpuNanos,

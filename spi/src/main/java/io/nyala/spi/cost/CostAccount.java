@@ -1,7 +1,8 @@
 package io.nyala.spi.cost;
 
 /**
- * The party to which the cost ledger charges a cost.
+ * The account under which the resource usage of statements is added up: one user in one resource
+ * pool.
  *
  * @param pool the resource pool
  * @param isProtected whether the statements used tables in which policies hide data from the user.

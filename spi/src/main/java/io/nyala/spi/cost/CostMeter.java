@@ -62,8 +62,8 @@ public final class CostMeter {
   }
 
   /**
-   * Returns a meter that has no NameNode budget and reports its costs to no ledger. Its total is
-   * available from {@link #cost}.
+   * Returns a meter that has no NameNode budget and does not pass its costs on to any listener. Its
+   * total is available from {@link #cost}.
    */
   public static CostMeter withoutBudget(IoCounters ioCounters) {
     return new CostMeter(ioCounters, BudgetGate.UNLIMITED, cost -> {}, cost -> {});
@@ -101,9 +101,9 @@ public final class CostMeter {
   }
 
   /**
-   * Like {@link #propagatingTo}, but also applies the resource pool's limit on the rate of NameNode
-   * calls (its budget). A task that must wait for the budget gives its thread back, and is
-   * submitted to {@code threads} again later.
+   * Returns an executor like that of {@link #propagatingTo}, which also applies the resource pool's
+   * limit on the rate of NameNode calls (its budget). A task that must wait for the budget gives
+   * its thread back, and is submitted to {@code threads} again later.
    */
   public static Executor propagatingWithBudgetTo(Executor threads) {
     return task -> {
@@ -173,7 +173,7 @@ public final class CostMeter {
     }
   }
 
-  /** Like {@link #run}, for work that has a result. */
+  /** Runs work as {@link #run} does, and returns the result of the work. */
   public <T> T call(Supplier<T> work) {
     Scope scope = enterScope(ioCounters);
     try {
@@ -183,7 +183,10 @@ public final class CostMeter {
     }
   }
 
-  /** Like {@link #run}, but quicker because it does not count bytes. For work without file I/O. */
+  /**
+   * Runs work that does no file I/O. This method is quicker than {@link #run}, because it does not
+   * count bytes.
+   */
   public void runWithoutIo(Runnable work) {
     Scope scope = enterScope(IoCounters.NONE);
     try {

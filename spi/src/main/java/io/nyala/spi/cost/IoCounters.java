@@ -1,6 +1,9 @@
 package io.nyala.spi.cost;
 
-/** The I/O counters of a process's clients for file systems and the metastore. Thread-safe. */
+/**
+ * Gives access to the byte and call counters of the file system clients and metastore clients in a
+ * process. Thread-safe.
+ */
 public interface IoCounters {
   /** The counters of a process without such clients. */
   IoCounters NONE =

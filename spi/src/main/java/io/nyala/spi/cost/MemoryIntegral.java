@@ -23,7 +23,7 @@ public final class MemoryIntegral {
     reservedBytes += bytes;
   }
 
-  /** Returns the sum up to this moment. */
+  /** Returns the byte seconds that have accumulated up to this moment. */
   public synchronized Cost cost() {
     change(0);
     return Cost.ofMemory(byteNanos / 1e9);

@@ -7,7 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Enforces the NameNode budgets of all resource pools in one process. Thread-safe. */
+/**
+ * Enforces the NameNode budgets of all resource pools in one process. A budget limits the rate at
+ * which a pool may call the HDFS NameNode. Thread-safe.
+ */
 public final class NameNodeBudgets {
   /** Above this number of pools, the state of idle pools is dropped. */
   private static final int MAX_IDLE_POOLS = 10_000;
@@ -58,7 +61,7 @@ public final class NameNodeBudgets {
   }
 
   /**
-   * Returns the gate for the tasks of one statement.
+   * Creates the gate that delays the tasks of one statement while its pool is over budget.
    *
    * @param pool returns the name of the statement's pool, which can change during compilation
    */

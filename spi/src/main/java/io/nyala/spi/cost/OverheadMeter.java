@@ -5,8 +5,8 @@ import java.lang.management.ManagementFactory;
 
 /**
  * Computes the overhead of a process: the resources that it has used, minus those that it has
- * charged to users. Examples are garbage collection, just-in-time compilation and heartbeats.
- * Thread-safe.
+ * charged to users. Examples of overhead are garbage collection, just-in-time compilation and
+ * heartbeats. Thread-safe.
  */
 public final class OverheadMeter {
   private static final OperatingSystemMXBean SYSTEM =

@@ -1,6 +1,6 @@
 /**
  * Measures the resources that each statement uses in a process, and limits the rate of NameNode
- * calls of each resource pool. The ledger that stores the results belongs to the coordinator. Read
+ * calls of each resource pool. The coordinator, not this package, stores the measured costs. Read
  * {@link io.nyala.spi.cost.CostMeter} first.
  */
 @NullMarked

@@ -182,9 +182,15 @@ public enum ErrorCode {
    * The values in one batch of rows are too large in total. Fetching fewer rows at a time may help.
    */
   BATCH_TOO_LARGE(ErrorKind.RESOURCE, "53200", 50106),
-  /** A query has exceeded a limit of its resource pool, such as the run time or the rows. */
+  /**
+   * A query has exceeded a limit of its resource pool, such as the maximum run time or the maximum
+   * number of rows.
+   */
   POOL_LIMIT(ErrorKind.RESOURCE, "53400", 50107),
-  /** A query needed more memory than was estimated for it. Its next run is granted more. */
+  /**
+   * A query needed more memory than was estimated for it. The next run of the query is granted more
+   * memory.
+   */
   MEMORY_ESTIMATE_TOO_LOW(ErrorKind.RESOURCE, "53200", 50108),
   /**
    * The call has had no effect. The client can send it again, preferably to another coordinator.
@@ -214,14 +220,17 @@ public enum ErrorCode {
   /** A session or operation of another coordinator cannot be continued on this one. */
   TAKEOVER_FAILED(ErrorKind.EXTERNAL, "08S01", 50245),
   /**
-   * A query had to run again, and the rows that the client has fetched do not match the new result.
+   * A query had to be restarted, and the rows that the client had already fetched do not match the
+   * new result.
    */
   RESULT_INTERRUPTED(ErrorKind.EXTERNAL, "58000", 50246),
   /** A change may or may not have taken effect; SQL defines 40003 as "completion unknown". */
   OUTCOME_UNKNOWN(ErrorKind.EXTERNAL, "40003", 50240),
   AUTHENTICATION_FAILED(ErrorKind.ACCESS, "28000", 50301),
   POLICY_UNAVAILABLE(ErrorKind.ACCESS, "42000", 50302),
-  /** The signed authorization of a scan or write is missing, forged or out of date. */
+  /**
+   * The signed access decision that authorizes a scan or write is missing, forged or out of date.
+   */
   INVALID_DECISION(ErrorKind.ACCESS, "42000", 50303),
   PROTOCOL_ERROR(ErrorKind.EXTERNAL, "08P01", 50401),
   INTERNAL_ERROR(ErrorKind.INTERNAL, "XX000", 50999);

@@ -106,8 +106,8 @@ public final class HiveErrors {
   }
 
   /**
-   * Like {@link #ddlTask(ErrorCode, String)}, but the "return code" in the message is Hive's
-   * generic 40000.
+   * Creates an error as {@link #ddlTask(ErrorCode, String)} does, but the "return code" in the
+   * message is Hive's generic 40000.
    */
   public static NyalaException ddlTaskWithGenericCode(ErrorCode code, String text) {
     return taskError(code, ErrorCode.DDL_FAILED.vendorCode(), DDL_TASK, text);

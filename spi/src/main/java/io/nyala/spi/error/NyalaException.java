@@ -42,10 +42,10 @@ public final class NyalaException extends RuntimeException {
   }
 
   /**
-   * Returns the name of the view or policy whose expression has failed, as the planner recorded
-   * that name. Returns an empty string for all other errors, including errors in the statement's
-   * own expressions. If the origin is not empty, the error's message can contain values that must
-   * be hidden from the user.
+   * Returns the error's origin: the name of the view or policy whose expression has failed, as the
+   * planner recorded that name. Returns an empty string for all other errors, including errors in
+   * the statement's own expressions. If the origin is not empty, the error's message can contain
+   * values that must be hidden from the user.
    */
   public String origin() {
     return origin;

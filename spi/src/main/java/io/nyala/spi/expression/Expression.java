@@ -5,9 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A typed expression over the columns of one input. Names are resolved and all implicit casts are
- * explicit. The module {@code semantics} defines what expressions mean; its interpreter and its
- * compiler both evaluate this tree.
+ * A typed expression over the columns of one input. All names in the expression are already
+ * resolved, and each implicit cast of the SQL text appears as a {@link Cast} node. The module
+ * {@code semantics} defines what expressions mean; its interpreter and its compiler both evaluate
+ * this tree.
  */
 public sealed interface Expression {
   DataType type();
@@ -99,7 +100,10 @@ public sealed interface Expression {
     }
   }
 
-  /** A conversion by Hive's rules. A value that cannot be converted becomes NULL. */
+  /**
+   * A cast to another type, by Hive's conversion rules. A value that cannot be converted becomes
+   * NULL.
+   */
   record Cast(Expression input, DataType type) implements Expression {
     @Override
     public List<Expression> children() {

@@ -44,8 +44,8 @@ public final class InjectedFaults implements FaultPoints {
     private final long delayMillis;
 
     /**
-     * The visit of the fault point at which the fault fires, counted from 1. With 0, the fault
-     * fires at every visit.
+     * The fault fires when the fault point is reached for the n-th time, where n is this number.
+     * With 0, the fault fires every time.
      */
     private final int triggeringHitNumber;
 

@@ -7,7 +7,10 @@ import io.nyala.spi.session.CancellationToken;
 import java.time.ZoneId;
 import java.util.List;
 
-/** Refuses every call, for servers on which user-defined functions are switched off. */
+/**
+ * Refuses every call of a user-defined function. Servers on which these functions are switched off
+ * use this implementation.
+ */
 final class DisabledFunctionWorkers implements UserFunctionWorkers {
   private static NyalaException disabledError(UserFunction function) {
     return new NyalaException(

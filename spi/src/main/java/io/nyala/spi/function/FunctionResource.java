@@ -3,8 +3,8 @@ package io.nyala.spi.function;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A jar file with the classes of user-defined functions. The digest pins its content: a process
- * rejects the jar if the file at the URI has a different digest.
+ * A jar file with the classes of user-defined functions. The digest identifies the expected content
+ * of the jar: a process rejects the jar if the file at the URI has a different digest.
  *
  * @param uri the jar's complete URI, including scheme and authority
  * @param digest SHA-256 of the file, 64 lower-case hex digits

@@ -1,7 +1,8 @@
 package io.nyala.spi.function;
 
 /**
- * The kinds of calls of user-defined functions. They differ in how many rows they read and return.
+ * The kinds of calls of user-defined functions. The kinds differ in how many rows a call reads and
+ * returns.
  */
 public enum UserFunctionKind {
   /** Returns one value per row: Hive's UDF and GenericUDF. */

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 public interface UserFunctionWorkers {
-  /** Refuses every call, for servers on which user-defined functions are switched off. */
+  /**
+   * The implementation for servers on which user-defined functions are switched off. It refuses
+   * every call.
+   */
   UserFunctionWorkers DISABLED = new DisabledFunctionWorkers();
 
   /**
@@ -107,7 +110,7 @@ public interface UserFunctionWorkers {
       ZoneId zone,
       CancellationToken cancellation);
 
-  /** Evaluates one call for one operator. Used by one thread at a time. */
+  /** Evaluates one call for one operator. Only one thread at a time may use an evaluation. */
   interface Evaluation extends AutoCloseable {
     /**
      * Evaluates the call for a batch and returns one value per row. Lazy columns of the batch must
@@ -125,7 +128,7 @@ public interface UserFunctionWorkers {
 
     /**
      * Makes the worker process available for reuse. A process that is still computing is killed
-     * instead. Idempotent.
+     * instead. Closing an evaluation twice has no further effect.
      */
     @Override
     void close();

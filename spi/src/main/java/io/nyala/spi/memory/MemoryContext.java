@@ -61,7 +61,10 @@ public interface MemoryContext extends AutoCloseable {
     return false;
   }
 
-  /** Creates an account below this one. The name appears in error messages. */
+  /**
+   * Creates a child account, whose reservations also count towards this account. The name appears
+   * in error messages.
+   */
   MemoryContext child(String name);
 
   /** Releases everything that is still reserved in this account and its descendants. Idempotent. */

@@ -3,26 +3,26 @@ package io.nyala.spi.plan;
 /** Determines how many tasks a plan fragment has, and on which executors they run. */
 public enum Distribution {
   /**
-   * One task on every executor that has splits (file ranges) to scan. If the fragment has several
-   * table scans, they all run in these same tasks.
+   * The fragment has one task on every executor that has splits (file ranges) to scan. If the
+   * fragment has several table scans, they all run in these same tasks.
    */
   SOURCE,
   /**
-   * One task on every executor. The inputs arrive by hash, bucket, round robin or broadcast
-   * exchange.
+   * The fragment has one task on every executor. The inputs arrive by hash, bucket, round robin or
+   * broadcast exchange.
    */
   HASH,
-  /** One task. */
+  /** The fragment has a single task. */
   SINGLE,
   /**
    * Colocated execution over bucketed tables: the scheduler assigns buckets to executors, and each
    * of these executors runs one task. All splits of a bucket are read by the same task.
    *
-   * <p>The scanned tables may have different bucket counts. In that case, take the greatest common
-   * divisor of the counts. Buckets whose numbers leave the same remainder when divided by it are
-   * read by the same task. For example, with 4 and 8 buckets, bucket 1 of the first table is read
-   * together with buckets 1 and 5 of the second. An exchange of the kind {@link
-   * OutputRouting.Kind#BUCKET} sends each row to the task that reads the row's bucket.
+   * <p>The scanned tables may have different bucket counts. In that case, one task reads all
+   * buckets whose numbers are equal modulo the greatest common divisor of the counts. For example,
+   * with 4 and 8 buckets, bucket 1 of the first table is read together with buckets 1 and 5 of the
+   * second. An exchange of the kind {@link OutputRouting.Kind#BUCKET} sends each row to the task
+   * that reads the row's bucket.
    */
   BUCKETS
 }

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Encodes and decodes plan nodes. The binary form is a tag and the node's id, followed by the other
- * components of the record in their order.
+ * Encodes and decodes plan nodes. The binary form is a tag that identifies the node's record class,
+ * and the node's id, followed by the other components of the record in their order.
  */
 final class NodeCodec {
   private static final int SCAN_TAG = 1;

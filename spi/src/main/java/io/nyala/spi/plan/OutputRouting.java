@@ -22,14 +22,14 @@ public record OutputRouting(
   }
 
   /**
-   * Creates the routing for an output that has several consuming fragments, each of which gets all
-   * rows. {@code readers} is the number of these fragments.
+   * Creates the routing that sends all output rows to each of several consuming fragments. {@code
+   * readers} is the number of these fragments.
    */
   public static OutputRouting shared(int readers) {
     return new OutputRouting(Kind.SHARED, List.of(), List.of(), readers);
   }
 
-  /** Kinds of exchanges. */
+  /** The ways in which an exchange distributes rows to the tasks that consume them. */
   public enum Kind {
     /** Sends all rows to the single task of the consuming fragment, or to the coordinator. */
     GATHER,

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A physical operator of a fragment. Ids are unique within the distributed plan and identify the
- * operator in the query profile and in EXPLAIN. Columns are addressed by their position in the
- * input; {@link #outputTypes} lists the types of the output columns.
+ * A physical operator of a fragment. The id of a node is unique within the distributed plan and
+ * identifies the operator in the query profile and in EXPLAIN. Columns are addressed by their
+ * position in the input; {@link #outputTypes} lists the types of the output columns.
  */
 public sealed interface PlanNode {
   int id();
@@ -201,8 +201,8 @@ public sealed interface PlanNode {
    *     types
    * @param nullSafe for each key, whether NULL matches NULL ({@code <=>})
    * @param residual further condition over the left columns followed by the right columns; two rows
-   *     match only if this condition is true. Unlike a filter after the join, it does not remove
-   *     the unmatched rows of an outer join
+   *     match only if this condition is true. Unlike a filter after the join, this condition does
+   *     not remove the unmatched rows of an outer join
    */
   record Join(
       int id,

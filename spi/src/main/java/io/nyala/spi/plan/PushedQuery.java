@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * A tree of operators over JDBC tables that is pushed down to the remote database that stores these
  * tables. The planner asks a {@link PushedQueryTranslator} to translate the tree to SQL. The tree
- * stays on the coordinator; executors get SQL in their splits. Columns are addressed by their
- * position in the input.
+ * stays on the coordinator; executors receive only the translated SQL, as part of the splits (units
+ * of scan work) that they read. Columns are addressed by their position in the input.
  */
 public sealed interface PushedQuery {
   List<DataType> types();
@@ -95,7 +95,8 @@ public sealed interface PushedQuery {
   }
 
   /**
-   * Joins two inputs. The condition sees the left columns, followed by the right columns.
+   * Joins two inputs. The condition refers to columns by their position in the list of the left
+   * columns followed by the right columns.
    *
    * @param kind INNER, LEFT, RIGHT, FULL, LEFT_SEMI or LEFT_ANTI
    */

@@ -11,7 +11,7 @@ import java.util.Optional;
  * the tables.
  */
 public interface PushedQueryTranslator {
-  /** A translator that handles no table, so that nothing is pushed down. */
+  /** A translator that supports no table, so that nothing is pushed down. */
   PushedQueryTranslator NONE =
       new PushedQueryTranslator() {
         @Override
@@ -36,12 +36,15 @@ public interface PushedQueryTranslator {
    */
   Optional<RemoteSelect> translate(PushedQuery query);
 
-  /** The SELECT for a {@link PushedQuery}. It is valid for one run of one statement. */
+  /**
+   * The SELECT statement to which a {@link PushedQuery} was translated. The translation is valid
+   * for one run of one statement.
+   */
   interface RemoteSelect {
     /** Returns the SQL and the values of its parameters as one line for EXPLAIN. */
     String explanation();
 
-    /** Returns the splits, whose rows together are the query's result. May block. */
+    /** Returns the splits, whose rows together are the query's result. The call may block. */
     List<Split> planSplits();
   }
 }

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the rows that {@link PlanNode.TableWrite} produces. Each row holds one of
- * four things: a written file; the statistics of a partition; file metadata for an Iceberg commit;
- * or the result of a write to a remote table.
+ * Encodes and decodes the rows in which {@link PlanNode.TableWrite} reports what it has written
+ * (the sink report). Each row holds one of four things: a written file; the statistics of a
+ * partition; file metadata for an Iceberg commit; or the result of a write to a remote table.
  */
 public final class SinkReportCodec {
   private static final int FILE_TAG = 0;

@@ -8,10 +8,11 @@ import java.util.Optional;
  * row.
  *
  * @param isRange true for RANGE: offsets are distances in the value of the order key, and CURRENT
- *     ROW includes all peers of the row. False for ROWS: offsets count rows.
+ *     ROW includes all rows with the same order key as the current row. False for ROWS: offsets
+ *     count rows.
  */
 public record WindowFrame(boolean isRange, Bound start, Bound end) {
-  /** From the first row of the partition to the last. */
+  /** The frame that extends from the first row of the partition to the last. */
   public static final WindowFrame WHOLE_PARTITION =
       new WindowFrame(
           true,
@@ -39,7 +40,8 @@ public record WindowFrame(boolean isRange, Bound start, Bound end) {
       boolean needsOffset = kind == BoundKind.PRECEDING || kind == BoundKind.FOLLOWING;
       if (needsOffset != offset.isPresent()) {
         throw new IllegalArgumentException(
-            "A frame bound must have an offset if and only if it is PRECEDING or FOLLOWING, but got "
+            "A frame bound must have an offset if and only if it is PRECEDING or FOLLOWING, but"
+                + " got "
                 + kind
                 + " with "
                 + offset);

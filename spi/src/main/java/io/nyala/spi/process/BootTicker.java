@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A monotonic time in nanoseconds that includes the time for which the host was suspended.
+ * Supplies a monotonic time in nanoseconds that includes the time for which the host was suspended.
  *
  * <p>{@link System#nanoTime} stands still during a suspend, while the system clock goes on. A
  * suspend therefore looks as if the system clock had been set forward. To tell a suspend from such

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shuts a process down gracefully: the process takes no new work, finishes its running work, and
- * exits. A drain cannot be undone. The main thread calls {@link #run}, and any thread may call
- * {@link #request}. Thread-safe.
+ * Drains a process, that is, shuts it down gracefully: the process takes no new work, finishes its
+ * running work, and exits. A drain cannot be undone. The main thread calls {@link #run}, and any
+ * thread may call {@link #request}. Thread-safe.
  */
 public final class Drain {
   private static final long CHECK_INTERVAL_MILLIS = 100;
@@ -32,13 +32,15 @@ public final class Drain {
   /** Receives the progress of a drain. Its methods must not block. */
   public interface Observer {
     /**
-     * Receives a description of the remaining work. Called several times a second, even if the
-     * description has not changed.
+     * Receives a description of the remaining work. The drain calls this method several times a
+     * second, even if the description has not changed.
      */
     void waitingFor(String work);
 
     /**
-     * @param unfinishedWork what remained at the time limit; empty if all work has ended
+     * Receives the notification that the drain has ended.
+     *
+     * @param unfinishedWork the work that remained at the time limit; empty if all work has ended
      */
     void ended(String unfinishedWork);
   }

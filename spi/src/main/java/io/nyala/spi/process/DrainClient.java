@@ -51,7 +51,7 @@ public final class DrainClient implements AutoCloseable {
       return Optional.empty();
     } catch (AccessDeniedException e) {
       throw new IOException(
-          "This account may not open "
+          "Your account may not open "
               + directory
               + ". Run the command as root or as the account of the process.",
           e);
@@ -88,7 +88,8 @@ public final class DrainClient implements AutoCloseable {
    *
    * @param timeLimit empty for the limit in the configuration of the process
    * @param exit whether the process exits after the drain
-   * @param progress receives what the process waits for, each time that changes
+   * @param progress receives a description of the work that the process still waits for, each time
+   *     that description changes
    * @return the work that remained at the time limit; empty if the drain was complete
    * @throws IOException if the process refuses the request, ends early or stops answering
    */

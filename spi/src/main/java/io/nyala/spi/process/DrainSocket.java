@@ -21,10 +21,11 @@ import jdk.net.ExtendedSocketOptions;
  * Accepts the requests of {@link DrainClient} on a Unix domain socket in the work directory. A
  * request asks this process to drain: to refuse new work and finish its running work.
  *
- * <p>Only root and the account of the process may request a drain. This gives them no new power,
- * because both can already kill the process. No other account can open the directory of the socket.
- * This class also checks the client's account, which the kernel reports (SO_PEERCRED). The command
- * therefore needs no Kerberos ticket, and works while the KDC or ZooKeeper is down.
+ * <p>Only root and the account of the process may request a drain. This permission gives these
+ * accounts no new power, because both can already kill the process. No other account can open the
+ * directory of the socket. This class also checks the client's account, which the kernel reports
+ * (SO_PEERCRED). The command {@code nyala drain} therefore needs no Kerberos ticket, and works
+ * while the KDC or ZooKeeper is down.
  *
  * <p>A request is the line {@code drain <seconds or "default"> <"exit" or "stay">}. Each line of
  * the answer begins with {@link #WAITING}, {@link #ENDED} or {@link #REFUSED}. The connection stays
@@ -47,7 +48,7 @@ public final class DrainSocket implements AutoCloseable {
 
   /** Records requests in the audit log. */
   public interface Audit {
-    /** Records a request. Throws if that fails; the request is then refused. */
+    /** Records a request. Throws if the record cannot be written; the request is then refused. */
     void record(String account, boolean isAllowed);
   }
 
@@ -146,7 +147,9 @@ public final class DrainSocket implements AutoCloseable {
     try {
       process.audit().record(peer.getName(), isAllowed);
     } catch (RuntimeException e) {
-      return refuse(client, "it cannot write the audit record. See its log, or send it SIGTERM");
+      return refuse(
+          client,
+          "it cannot write the audit record. See its log, or stop the process with SIGTERM");
     }
     if (!isAllowed) {
       return refuse(

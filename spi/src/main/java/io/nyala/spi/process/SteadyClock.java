@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Tells the time of day without following jumps of the system clock. Use it for timeouts that are
- * stored as instants.
+ * Tells the time of day without following jumps of the system clock. Use this clock for timeouts
+ * whose deadlines are stored as instants.
  *
  * <p>The clock starts at the system time and advances with a {@link BootTicker}. If the system
- * clock differs, this clock runs up to 5 % faster or slower until both agree. It never runs
- * backwards, and an interval that is measured with it is wrong by at most 5 %. Thread-safe.
+ * clock differs, this clock runs up to 5 % faster or slower until both agree. This clock never runs
+ * backwards, and measures intervals with an error of at most 5 %. Thread-safe.
  */
 public final class SteadyClock implements InstantSource {
   /**
@@ -23,8 +23,8 @@ public final class SteadyClock implements InstantSource {
   private static final long CORRECTION_DIVISOR = 20;
 
   /**
-   * Caps one correction. After a long time without a reading, an uncapped correction would make
-   * this clock jump.
+   * The maximum size of one correction toward the system clock. After a long time without a
+   * reading, an uncapped correction would make this clock jump.
    */
   private static final long MAX_CORRECTION_NANOS = TimeUnit.SECONDS.toNanos(3);
 

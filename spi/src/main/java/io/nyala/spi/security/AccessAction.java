@@ -33,7 +33,7 @@ public enum AccessAction {
   SERVICEADMIN("serviceadmin"),
   /**
    * Stands for any privilege on the object or on an object inside it, such as a table of a
-   * database. SHOW and USE require this.
+   * database. The statements SHOW and USE require this privilege.
    */
   ANY("_any");
 

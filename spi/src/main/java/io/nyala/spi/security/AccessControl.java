@@ -44,8 +44,8 @@ public interface AccessControl {
   <T extends SecurableObject> List<T> filterVisible(AccessContext context, List<T> objects);
 
   /**
-   * Returns the row filter and the column masks of a table for the user. Must be called for every
-   * reference to a table, also inside views.
+   * Returns the row filter and the column masks of a table for the user. Callers must call this
+   * method for every reference to a table, including references inside views.
    *
    * @param columns all columns of the table, lower case
    */

@@ -1,8 +1,9 @@
 package io.nyala.spi.security;
 
 /**
- * Verifies a signed access decision on an executor. It checks the signature (a message
- * authentication code), the expiry time and the query id. Thread-safe.
+ * Verifies on an executor the signed proof that a scan or write is authorized (the access
+ * decision). The verifier checks the signature (a message authentication code), the expiry time and
+ * the query id. Thread-safe.
  */
 public interface DecisionVerifier {
   /**

@@ -10,7 +10,7 @@ import java.util.Optional;
  * check, an editor could read any table by referring to the table in a filter or mask. Thread-safe.
  */
 public interface PolicySubqueryRules {
-  /** Does not let row filters and masks read any other table. */
+  /** The rules under which row filters and masks may not read any other table. */
   PolicySubqueryRules NONE =
       new PolicySubqueryRules() {
         @Override

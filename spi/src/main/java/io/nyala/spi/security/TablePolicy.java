@@ -35,8 +35,9 @@ public record TablePolicy(
   }
 
   /**
-   * Returns the policy editor who last changed the mask of a column. Pass {@link #ROW_FILTER_KEY}
-   * for the editor of the row filter. Empty if the editor is not known.
+   * Returns the name of the user who last edited the policy that defines the mask of a column. Pass
+   * {@link #ROW_FILTER_KEY} for the editor of the row filter. Returns an empty string if the editor
+   * is not known.
    */
   public String editorName(String column) {
     return editors.getOrDefault(column, "");

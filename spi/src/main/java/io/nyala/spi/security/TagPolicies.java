@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * a tag. Thread-safe. No method performs I/O.
  */
 public interface TagPolicies {
-  /** No tag-based policies: nothing is denied or masked. */
+  /** The implementation without tag-based policies, which denies and masks nothing. */
   TagPolicies NONE =
       new TagPolicies() {
         @Override
@@ -41,8 +41,8 @@ public interface TagPolicies {
       };
 
   /**
-   * Checks that no tag-based policy denies the request, given the tags of the object. Call it after
-   * {@link AccessControl#require} has allowed the request. A denial is audited.
+   * Checks that no tag-based policy denies the request, given the tags of the object. Call this
+   * method after {@link AccessControl#require} has allowed the request. A denial is audited.
    *
    * @throws io.nyala.spi.error.NyalaException ACCESS_DENIED with Hive's error message
    */

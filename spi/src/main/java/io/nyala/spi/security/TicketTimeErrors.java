@@ -6,8 +6,9 @@ import java.util.Optional;
 /**
  * Recognizes errors in which a Kerberos ticket was refused only because of expiry, clock skew or
  * another time problem. Clock skew is the usual reason why a valid ticket is refused. Such a
- * refusal is hard to diagnose without a hint. The reason is therefore shown to the client. That is
- * safe, because only a client that already has a Kerberos ticket can get these errors.
+ * refusal is hard to diagnose without a hint. The reason is therefore shown to the client. Showing
+ * the reason is safe, because only a client that already has a Kerberos ticket can get these
+ * errors.
  */
 public final class TicketTimeErrors {
   /**

@@ -49,16 +49,17 @@ public final class CancellationToken {
   }
 
   /**
-   * Creates a token whose {@link #check} also throws if the calling thread was interrupted.
-   * Intended for code inside {@link #runInterruptibly} that has no access to the query's token.
+   * Creates a token whose {@link #check} also throws if the calling thread was interrupted. Such a
+   * token is intended for code inside {@link #runInterruptibly} that has no access to the query's
+   * token.
    */
   public static CancellationToken checkingThreadInterrupt() {
     return new CancellationToken(true);
   }
 
   /**
-   * Throws if the calling thread was interrupted. Long loops that have no token call this
-   * regularly.
+   * Throws if the calling thread was interrupted. Long loops that have no access to the query's
+   * token call this method regularly.
    *
    * @throws NyalaException CANCELED
    */
@@ -260,9 +261,9 @@ public final class CancellationToken {
   }
 
   /**
-   * Must be called before each call that modifies an external system, such as the metastore or
-   * HDFS. Does nothing unless the current thread is inside {@link #runExternalChange(Runnable)} or
-   * {@link #runUndoableChange}.
+   * Announces that the calling thread is about to modify an external system, such as the metastore
+   * or HDFS. Call this method before each such modification. The method does nothing unless the
+   * current thread is inside {@link #runExternalChange(Runnable)} or {@link #runUndoableChange}.
    *
    * @throws NyalaException the cancellation error if the query was cancelled before the first
    *     change
@@ -317,7 +318,10 @@ public final class CancellationToken {
     }
   }
 
-  /** Removes the registered action when it is closed. */
+  /**
+   * The handle of an action that was registered with {@link #onCancel}. Closing the handle
+   * unregisters the action.
+   */
   @FunctionalInterface
   public interface Registration extends AutoCloseable {
     @Override

@@ -8,7 +8,8 @@ import java.util.List;
  * the evidence by which any coordinator can later determine whether the change took effect.
  *
  * <p>Some evidence is a stamp: a random label that Nyala stores with a table or partition that it
- * creates or alters. The stamp tells Nyala's change apart from an equal change by another client.
+ * creates or alters. The stamp distinguishes Nyala's change from an identical change that another
+ * client has made.
  *
  * @param object the name of the changed table, function or database. For a database, the table part
  *     of the name is empty
@@ -35,7 +36,10 @@ public record ChangeStep(Kind kind, TableName object, List<String> evidence) {
     COMMIT_RECORD,
     /** Commits a metastore transaction. Evidence: the transaction id. */
     TRANSACTION,
-    /** Replaces an Iceberg table's metadata file. Evidence: new file, old file, HDFS user. */
+    /**
+     * Replaces an Iceberg table's metadata file. Evidence: the new metadata file, the old metadata
+     * file and the HDFS user.
+     */
     ICEBERG_METADATA,
     /**
      * Creates a table that must be dropped again if the statement's rows are not committed, as in
@@ -71,7 +75,7 @@ public record ChangeStep(Kind kind, TableName object, List<String> evidence) {
     }
   }
 
-  /** The result of looking up a change. */
+  /** The result of looking up whether a change took effect. */
   public enum Effect {
     APPLIED,
     NOT_APPLIED,

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes the rows of one task attempt to staging files. File system calls run on I/O thread pools.
- * Used by one thread at a time.
+ * Only one thread at a time may use a sink.
  *
  * <p>Call {@code append} any number of times, and wait for its future before the next call. Then
  * call {@code finish} once. {@code abort} may be called at any time; it removes the staged files

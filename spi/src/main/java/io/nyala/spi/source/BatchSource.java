@@ -5,8 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one split. No method blocks its caller; I/O runs on bounded thread pools. Used by one
- * thread at a time, but not always by the same thread.
+ * Reads the rows of one split (a byte range of a file, or a part of a remote table) in batches. No
+ * method blocks its caller; I/O runs on bounded thread pools. Only one thread at a time may use a
+ * source, but the thread may change between calls.
  *
  * <p>Call order: {@code while (!isFinished()) { batch = poll(); if (batch == null) wait for
  * blocked(); }}, then {@code close}. {@code close} may be called at any time and is idempotent.
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public interface BatchSource extends AutoCloseable {
   /**
    * Returns the next batch, which is never empty. Returns null if no batch is ready or the source
-   * is finished. The batch may have lazy columns, which are decoded on first access. They can be
-   * decoded only until the next call of this method.
+   * is finished. The batch may have lazy columns, which are decoded on first access. Lazy columns
+   * can be decoded only until the next call of this method.
    *
    * @throws io.nyala.spi.error.NyalaException STORAGE_ERROR, CORRUPT_FILE, STALE_SNAPSHOT,
    *     MEMORY_LIMIT

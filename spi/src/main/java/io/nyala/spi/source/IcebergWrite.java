@@ -45,11 +45,14 @@ public record IcebergWrite(
    * hold the row's lineage id and the sequence number of its last update.
    */
   public enum RowOrigin {
-    /** From INSERT or CREATE TABLE AS. */
+    /** The rows come from INSERT or CREATE TABLE AS. */
     NEW,
-    /** From UPDATE or MERGE. */
+    /** The rows come from UPDATE or MERGE. */
     CHANGED,
-    /** From DELETE. No data file is written, so the rows need not be routed by partition. */
+    /**
+     * The rows come from DELETE. No data file is written, so the rows need not be routed by
+     * partition.
+     */
     DELETED,
     /** Unchanged rows from data files that are rewritten, as in a compaction. */
     COPIED,
@@ -61,7 +64,7 @@ public record IcebergWrite(
   }
 
   /**
-   * Computes the value of a partition field.
+   * Describes how the value of a partition field is computed from a column.
    *
    * @param column position of the source column; -1 if the value is always NULL
    * @param name name of the built-in function that implements the partition transform; empty if the

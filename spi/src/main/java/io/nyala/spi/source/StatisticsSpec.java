@@ -17,7 +17,10 @@ public record StatisticsSpec(
     int histogramSketchAccuracy,
     boolean writesNoFiles,
     boolean gathersThetaSketches) {
-  /** Writes rows and gathers only their number. */
+  /**
+   * The specification for a writer that writes rows and gathers no statistics other than the row
+   * count.
+   */
   public static final StatisticsSpec NONE = new StatisticsSpec(false, 0, false);
 
   /** Describes statistics without theta sketches. */

@@ -128,7 +128,9 @@ public sealed interface DataType extends TypeProperties {
     }
   }
 
-  /** VARCHAR(length), length in characters (code points), 1 to 65,535. */
+  /**
+   * The type VARCHAR(length). The length is given in characters (code points), from 1 to 65,535.
+   */
   record VarcharType(int length) implements DataType {
     public VarcharType {
       if (length < 1 || length > 65_535) {
@@ -163,7 +165,7 @@ public sealed interface DataType extends TypeProperties {
     }
   }
 
-  /** CHAR(length), length in characters (code points), 1 to 255. */
+  /** The type CHAR(length). The length is given in characters (code points), from 1 to 255. */
   record CharType(int length) implements DataType {
     public CharType {
       if (length < 1 || length > 255) {

@@ -14,7 +14,7 @@ import java.util.Locale;
 
 /**
  * Parses type names in Hive's notation, such as {@code decimal(10,2)}, {@code
- * map<string,array<int>>}, {@code struct<a:int,b:string>}. The inverse of {@link
+ * map<string,array<int>>}, {@code struct<a:int,b:string>}. Parsing is the inverse of {@link
  * DataType#hiveName}.
  */
 public final class TypeNameParser {

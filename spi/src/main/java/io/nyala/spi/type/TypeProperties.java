@@ -3,28 +3,28 @@ package io.nyala.spi.type;
 import java.util.List;
 
 /**
- * Default implementations of the properties of types. Keeping these methods out of {@link DataType}
- * avoids a class initialization deadlock. If DataType had default methods, initializing an
- * implementing class would first initialize DataType, whose constants in turn need the implementing
- * classes. Two threads could then wait for each other.
+ * Declares the default methods of {@link DataType} that classify a type and return its child types.
+ * Keeping these methods out of {@link DataType} avoids a class initialization deadlock. If DataType
+ * had default methods, initializing an implementing class would first initialize DataType, whose
+ * constants in turn need the implementing classes. Two threads could then wait for each other.
  */
 public sealed interface TypeProperties permits DataType {
-  /** True for TINYINT, SMALLINT, INT and BIGINT. */
+  /** Returns true for TINYINT, SMALLINT, INT and BIGINT. */
   default boolean isInteger() {
     return false;
   }
 
-  /** True for the integer types, FLOAT, DOUBLE and DECIMAL. */
+  /** Returns true for the integer types, FLOAT, DOUBLE and DECIMAL. */
   default boolean isNumeric() {
     return false;
   }
 
-  /** True for STRING, VARCHAR and CHAR. */
+  /** Returns true for STRING, VARCHAR and CHAR. */
   default boolean isCharacter() {
     return false;
   }
 
-  /** True for ARRAY, MAP, STRUCT and UNIONTYPE. */
+  /** Returns true for ARRAY, MAP, STRUCT and UNIONTYPE. */
   default boolean isNested() {
     return false;
   }

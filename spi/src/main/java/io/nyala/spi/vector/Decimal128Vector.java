@@ -3,7 +3,10 @@ package io.nyala.spi.vector;
 import io.nyala.spi.type.PhysicalKind;
 import org.jspecify.annotations.Nullable;
 
-/** A vector of {@link PhysicalKind#DECIMAL128}. The high half is signed, the low half unsigned. */
+/**
+ * A vector of {@link PhysicalKind#DECIMAL128}. Each unscaled value is a 128-bit integer that is
+ * stored in two halves: {@code high} is signed, and {@code low} is unsigned.
+ */
 @SuppressWarnings("ArrayRecordComponent") // vectors are never compared by equals
 public record Decimal128Vector(int size, boolean @Nullable [] nulls, long[] high, long[] low)
     implements FlatVector {

@@ -99,8 +99,8 @@ public final class Selection {
   }
 
   /**
-   * Selects rows of a vector. Keeps the array {@code positions}, so the caller must not change it
-   * afterwards.
+   * Selects rows of a vector. The result may refer to the array {@code positions}, so the caller
+   * must not change that array afterwards.
    */
   public static Vector rows(Vector vector, int[] positions) {
     if (vector instanceof FlatVector flat) {

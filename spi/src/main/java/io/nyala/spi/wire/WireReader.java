@@ -130,8 +130,8 @@ public final class WireReader {
 
   /**
    * Reads a non-negative int, such as a size, an index or an id, that {@link WireWriter#writeCount}
-   * wrote. Unlike {@link #readCount}, does not check the value against the number of remaining
-   * bytes.
+   * wrote. Unlike {@link #readCount}, this method does not check the value against the number of
+   * remaining bytes.
    */
   public int readSize() {
     long value = readVarLong();

@@ -20,18 +20,26 @@ import org.jspecify.annotations.Nullable;
  * party with the lowest load goes first. Parties with equal loads take turns in proportion to their
  * weights. A party that submits a lot of work therefore delays only its own work.
  *
- * <p>A choice takes time in proportion to the number of active parties. Not thread-safe.
+ * <p>Choosing the next work takes time in proportion to the number of active parties. Not
+ * thread-safe.
  *
  * @param <T> the work
  */
 public final class FairSlotQueue<T> {
+  /**
+   * A full queue may exceed its limit by one place for this many regular places. See {@link
+   * #hasRoomFor}.
+   */
   private static final int WAITING_PLACES_PER_OVERFLOW_PLACE = 10;
 
   private final SlotLimits limits;
   private final Party root = new Party(null, "", 1, false);
   private int reservedSlotsInUse;
 
-  /** One piece of work, from {@link #add} until {@link #remove}. */
+  /**
+   * The handle of one piece of work in the queue. A ticket is valid from {@link #add} until {@link
+   * #remove}.
+   */
   public final class Ticket {
     private final T work;
     private final Party session;
@@ -57,7 +65,7 @@ public final class FairSlotQueue<T> {
     }
   }
 
-  /** The running and waiting work of a pool. */
+  /** The numbers of running and of waiting pieces of work in one pool. */
   public record PoolLoad(int running, int waiting) {}
 
   /** A pool, a user or a session. It exists only while it has running or waiting work. */

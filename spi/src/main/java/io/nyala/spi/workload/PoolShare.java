@@ -8,7 +8,8 @@ package io.nyala.spi.workload;
  *
  * @param weight the pool's share relative to other pools. If two pools are busy, a pool of weight 2
  *     gets twice as much as a pool of weight 1
- * @param maxCpuPercent the percentage of each executor's worker time that the pool may use at most
+ * @param maxCpuPercent the maximum percentage of the time of each executor's worker threads that
+ *     the pool may use
  * @param nameNodeCallsPerSecond the pool's budget of calls to the HDFS NameNode; 0 for no limit
  */
 public record PoolShare(String name, int weight, int maxCpuPercent, int nameNodeCallsPerSecond) {

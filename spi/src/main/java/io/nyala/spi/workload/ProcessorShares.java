@@ -26,8 +26,8 @@ import java.util.function.LongSupplier;
  * light pool that has only bulk tasks goes before heavy pools, but it yields like a heavy pool
  * while another light pool has other work.
  *
- * <p>Each change takes time in proportion to the number of recently active pools. Not thread-safe,
- * except for {@link #isHeavy} and {@link #mustYield}.
+ * <p>Each call that changes the state takes time in proportion to the number of recently active
+ * pools. Not thread-safe, except for {@link #isHeavy} and {@link #mustYield}.
  */
 public final class ProcessorShares {
   public static final int DEFAULT_RESERVED_PROCESSORS = 2;
@@ -131,7 +131,10 @@ public final class ProcessorShares {
     this.recordedUntilNanos = clock.getAsLong();
   }
 
-  /** Counts a waiting task. The caller later calls {@link #startTask} and {@link #endTask}. */
+  /**
+   * Records that a pool has a new waiting task. The caller later calls {@link #startTask} and
+   * {@link #endTask}.
+   */
   public Account addTask(String pool, int weight) {
     Account account = recordUseAndGetAccount(pool, weight);
     account.waitingTasks++;
@@ -157,7 +160,7 @@ public final class ProcessorShares {
     classifyPools();
   }
 
-  /** Counts a waiting task as running. */
+  /** Records that a waiting task of the pool has started to run. */
   public void startTask(Account account) {
     account.waitingTasks--;
     account.runningTasks++;

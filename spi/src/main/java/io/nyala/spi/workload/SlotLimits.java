@@ -1,7 +1,8 @@
 package io.nyala.spi.workload;
 
 /**
- * The numbers of slots of a {@link FairSlotQueue}. Each running piece of work takes one slot.
+ * The capacity of a {@link FairSlotQueue}, counted in slots of three kinds. Each running piece of
+ * work takes one slot.
  *
  * @param shared slots that everybody may take
  * @param spare further slots for users who hold no slot, so that long work of one user does not

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Estimates how long work waits in a queue, from a moving average of the time for which earlier
- * work has run. Thread-safe.
+ * Estimates how long work waits in a queue, from a moving average of the run times of earlier work.
+ * Thread-safe.
  */
 public final class WaitEstimator {
   private static final double WEIGHT_OF_LATEST_RUN = 0.2;

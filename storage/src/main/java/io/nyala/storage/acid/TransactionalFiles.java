@@ -81,8 +81,8 @@ public final class TransactionalFiles {
       List<WriteDirectory> writeDirectories, List<DataFile> preAcidFiles) {}
 
   /**
-   * Returns the files with visible rows in a partition's directory, ordered by path. Empty if the
-   * directory does not exist.
+   * Returns the files with visible rows in a partition's directory, ordered by path. The result is
+   * empty if the directory does not exist.
    *
    * @param isFullAcid true for a full ACID table, whose rows can be updated and deleted; false for
    *     an insert-only table, whose files can have any format
@@ -151,8 +151,9 @@ public final class TransactionalFiles {
   }
 
   /**
-   * Returns the files of one directory of a full ACID table, each with the write id, bucket and
-   * first row number. A reader generates row keys from these values if a file stores no row keys.
+   * Returns the files of one directory of a full ACID table, each together with its write id, its
+   * bucket and the number of its first row. A reader generates row keys from these values if a file
+   * stores no row keys.
    *
    * @param write null for the files that were written before the table became transactional
    */

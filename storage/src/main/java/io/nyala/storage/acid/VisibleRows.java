@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters the rows of one file of a transactional table. Removes deleted rows and the rows of
  * writes that are invisible to the reader. Also computes the virtual column ROW__ID, which holds a
- * row's key: write id, bucket and row number. Used by one thread at a time.
+ * row's key: write id, bucket and row number. Only one thread at a time may use a filter.
  */
 public final class VisibleRows implements BatchFilter {
   private static final long[] NO_ROWS = {};

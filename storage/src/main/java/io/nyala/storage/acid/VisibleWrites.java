@@ -9,7 +9,8 @@ import org.apache.hadoop.hive.common.ValidWriteIdList;
 import org.apache.hadoop.hive.common.ValidWriteIdList.RangeResponse;
 
 /**
- * The transactions and writes that were committed when a reader began.
+ * A reader's snapshot of a Hive transactional table: the transactions and writes that were
+ * committed when the reader began.
  *
  * @param transactions tells for each transaction of the metastore whether it was committed
  * @param writes tells for each write id of one table whether it was committed
@@ -62,6 +63,7 @@ public record VisibleWrites(ValidTxnList transactions, ValidWriteIdList writes) 
     return writes.isWriteIdRangeValid(first, last) != RangeResponse.NONE;
   }
 
+  /** Returns whether all writes in the directory's range of write ids are visible. */
   boolean isFullyVisible(WriteDirectory directory) {
     return writes.isWriteIdRangeValid(directory.minWriteId(), directory.maxWriteId())
         == RangeResponse.ALL;

@@ -30,9 +30,9 @@ public record WriteDirectory(
      * directories of earlier writes.
      */
     BASE,
-    /** Inserted rows. */
+    /** A directory of inserted rows. */
     DELTA,
-    /** Keys of deleted rows. */
+    /** A directory with the keys of deleted rows. */
     DELETE_DELTA
   }
 

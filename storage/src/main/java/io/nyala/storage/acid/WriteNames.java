@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The names that Hive gives to the directories and files of a write to a transactional table.
- * Source: AcidUtils and BucketCodec of Hive 4.0.1.
+ * The names that Hive gives to the directories and files of a write to a transactional table. The
+ * names follow the classes AcidUtils and BucketCodec of Hive 4.0.1.
  */
 public final class WriteNames {
   /**

@@ -17,7 +17,7 @@ import org.apache.avro.Schema;
 final class AvroFields {
   /**
    * Caches the fields of each record schema. The cache avoids repeated work if a record type is
-   * used several times, and ends the recursion if a record type contains itself.
+   * used several times, and prevents endless recursion if a record type contains itself.
    */
   private final IdentityHashMap<Schema, List<FileField>> fieldsByRecord = new IdentityHashMap<>();
 

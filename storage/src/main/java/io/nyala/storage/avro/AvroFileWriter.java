@@ -54,7 +54,8 @@ public final class AvroFileWriter implements FileWriter {
   private final int[] columnIndexByField;
 
   /**
-   * Wraps the array of {@link #encodedRow} for the Avro library. Replaced when that array grows.
+   * Wraps the array of {@link #encodedRow} for the Avro library. The wrapper is replaced when that
+   * array grows.
    */
   private ByteBuffer rowBuffer = ByteBuffer.wrap(encodedRow.array());
 

@@ -33,9 +33,10 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one split of an Avro file: the blocks that begin in the split's byte range. Fields are
- * found by name, regardless of case. If the file lacks a field, the reader returns the field's
- * default value from the table's Avro schema, or NULL if there is no default.
+ * Reads one split of an Avro file: the blocks that begin in the split's byte range. The reader
+ * matches the fields of the file to the table's columns by name, regardless of case. If the file
+ * lacks a field, the reader returns the field's default value from the table's Avro schema, or NULL
+ * if there is no default.
  */
 public final class AvroReader implements FileReader {
   static final String WRITER_ZONE_KEY = "writer.time.zone";

@@ -67,7 +67,8 @@ public final class AvroRecords implements RecordDecoder {
       if (schema == null) {
         throw new MalformedRecordException(
             i,
-            "it does not begin with the header that the table expects, or names an unknown schema");
+            "it does not begin with the header that the table expects, or its header names an"
+                + " unknown schema");
       }
       String problem = problemBySchema.get(schema);
       if (problem == null) {

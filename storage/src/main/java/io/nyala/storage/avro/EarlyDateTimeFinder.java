@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds dates before {@code firstDay} and timestamps before {@code firstSecond} in the values that
- * Avro's {@code GenericDatumReader} returns. The limits are in days and seconds since 1970-01-01.
+ * Avro's {@code GenericDatumReader} returns. The two limits are given in days and in seconds since
+ * 1970-01-01, respectively.
  */
 record EarlyDateTimeFinder(long firstDay, long firstSecond) {
   boolean containsEarlyDateOrTimestamp(Schema schema, @Nullable Object value) {

@@ -74,7 +74,7 @@ final class RowDecoder implements DatumReader<Object> {
 
   /**
    * Creates the error to throw when a value uses a union branch that cannot be converted to the
-   * column's type. Null if every branch can be converted.
+   * column's type. The field is null if every branch can be converted.
    */
   private @Nullable Function<ScanColumn, NyalaException> unionBranchErrorFactory;
 

@@ -42,8 +42,8 @@ final class ValueEncoder {
   private final boolean isNanosecondTimestamp;
 
   /**
-   * The child encoders: for array elements, map entries, record fields, or the non-NULL branches of
-   * a union.
+   * The encoders for the parts of a nested value: array elements, map entries, record fields, or
+   * the non-NULL branches of a union.
    */
   private final ValueEncoder[] childEncoders;
 

@@ -19,8 +19,8 @@ public final class CalendarChange {
   public static final long FIRST_GREGORIAN_SECOND = (FIRST_GREGORIAN_DAY + 1) * 86_400;
 
   /**
-   * The start of 1900, in seconds since 1970. From then on, the time zone rules of old versions of
-   * Hive and Spark ({@link LegacyLocalTime}) equal those of {@link java.time}. Spark's
+   * The start of 1900, in seconds since 1970. From this instant on, the time zone rules of old
+   * versions of Hive and Spark ({@link LegacyLocalTime}) equal those of {@link java.time}. Spark's
    * RebaseDateTime converts only earlier timestamps.
    */
   public static final long FIRST_SECOND_WITH_AGREED_ZONE_RULES =

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of one column of an ORC stripe or Parquet row group, in ascending row order only.
- * Used by one thread at a time. An instance can be passed to another thread with proper
- * synchronization.
+ * Only one thread at a time may use an instance. An instance can be passed to another thread with
+ * proper synchronization.
  */
 public interface ColumnRows {
   /**
@@ -104,8 +104,8 @@ public interface ColumnRows {
     private final long estimatedBytes;
 
     /**
-     * Serves all reads: the decoder, or the cached or partly decoded column. Null before the first
-     * read.
+     * The reader that serves all reads. It is the decoder, the cached column or the partly decoded
+     * column. The field is null before the first read.
      */
     private @Nullable ColumnRows source;
 

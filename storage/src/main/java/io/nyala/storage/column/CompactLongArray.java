@@ -49,7 +49,7 @@ sealed interface CompactLongArray {
 
   long heapBytes();
 
-  /** Numbers of one byte. */
+  /** Stores each number in one byte. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InBytes(byte[] values) implements CompactLongArray {
     @Override
@@ -73,7 +73,7 @@ sealed interface CompactLongArray {
     }
   }
 
-  /** Numbers of two bytes. */
+  /** Stores each number in two bytes. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InChars(char[] values) implements CompactLongArray {
     @Override
@@ -97,7 +97,7 @@ sealed interface CompactLongArray {
     }
   }
 
-  /** Numbers of four bytes. */
+  /** Stores each number in four bytes. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InInts(int[] values) implements CompactLongArray {
     @Override
@@ -121,7 +121,7 @@ sealed interface CompactLongArray {
     }
   }
 
-  /** Numbers of eight bytes. */
+  /** Stores each number in eight bytes. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record InLongs(long[] values) implements CompactLongArray {
     @Override

@@ -10,8 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the values at selected positions of a vector into a new vector, so that the original can
- * be garbage collected.
+ * Copies the values at selected positions of a vector into a new vector, so that the original
+ * vector can be garbage collected.
  */
 public final class SelectedValues {
   private SelectedValues() {}

@@ -5,7 +5,7 @@
  *
  * <p>Read {@link io.nyala.storage.column.PackedColumn} first, then {@link
  * io.nyala.storage.column.ColumnRows}. File readers get the rows of both cached and uncached
- * columns through that interface.
+ * columns through the interface {@code ColumnRows}.
  */
 @NullMarked
 package io.nyala.storage.column;

@@ -208,7 +208,8 @@ final class AcidCommit implements StagedWrite {
       writeMarksUpdate.ifPresent(update -> update.confirm(intentRecord.queryId()));
     } catch (NyalaException e) {
       LOG.warn(
-          "Cannot confirm the marks of query {}; the next statement that reads the marks will confirm them: {}",
+          "Cannot confirm the write marks (exactly-once records) of query {}; the next statement"
+              + " that reads the marks will confirm them: {}",
           intentRecord.queryId(),
           e.getMessage());
     } finally {
@@ -235,7 +236,8 @@ final class AcidCommit implements StagedWrite {
                   + partition.name()
                   + " of "
                   + table
-                  + ", and one of the INSERTs overwrites that partition. Run them as separate statements");
+                  + ", and one of the INSERTs overwrites that partition. Run them as separate"
+                  + " statements");
         }
       }
     }
@@ -243,8 +245,8 @@ final class AcidCommit implements StagedWrite {
 
   /**
    * Registers the partitions with the transaction and adds the new partitions to the metastore.
-   * Called before the files are moved, so that the metastore's cleaner finds the files after an
-   * abort.
+   * This step runs before the files are moved, so that the metastore's cleaner finds the files
+   * after an abort.
    */
   private void registerPartitions(AcidTarget target, List<PartitionFiles> partitions) {
     if (target.destination().hasDynamicPartitions() && !partitions.isEmpty()) {
@@ -326,8 +328,8 @@ final class AcidCommit implements StagedWrite {
   }
 
   /**
-   * Updates the statistics in the metastore. Must be called before the commit. Otherwise the new
-   * rows would be visible while Hive still treats the old statistics as accurate.
+   * Updates the statistics in the metastore. This step must run before the commit. Otherwise the
+   * new rows would be visible while Hive still treats the old statistics as accurate.
    */
   private void updateStatistics(
       AcidTarget target, List<PartitionFiles> partitions, SinkReport report) {
@@ -368,10 +370,10 @@ final class AcidCommit implements StagedWrite {
 
   /**
    * Returns whether the staging directories still exist. An abort deletes the base and delta
-   * directories only in that case. The staging directories are gone if another coordinator ended
-   * the write while this coordinator was paused. The table may since have been dropped and created
-   * again. A new table reuses write ids, so its directories could have the same names as the
-   * directories of this write.
+   * directories only if the staging directories exist. The staging directories are gone if another
+   * coordinator ended the write while this coordinator was paused. The table may since have been
+   * dropped and created again. A new table reuses write ids, so its directories could have the same
+   * names as the directories of this write.
    */
   private boolean hasStagingDirectories() {
     return intentRecord.tables().stream()

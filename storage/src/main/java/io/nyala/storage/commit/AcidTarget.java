@@ -197,9 +197,10 @@ final class AcidTarget {
   }
 
   /**
-   * Returns the changes to the column statistics. For every column, the statistics of the new rows
-   * are merged into the stored statistics, even if the stored statistics are inaccurate. This is
-   * acceptable because the statistics of transactional tables serve only as estimates.
+   * Returns the changes that the write makes to the column statistics. For every column, the
+   * statistics of the new rows are merged into the stored statistics, even if the stored statistics
+   * are inaccurate. This is acceptable because the statistics of transactional tables serve only as
+   * estimates.
    */
   List<StatisticsDelta> columnStatisticsChanges(SinkReport report) {
     Set<String> columns = table.columns().stream().map(Column::name).collect(Collectors.toSet());

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Begins writes to transactional tables. One statement is one transaction of the metastore.
+ * Begins writes to transactional tables. Each statement runs as one transaction of the metastore.
  * Thread-safe. Calls block while they wait for the metastore or the NameNode.
  *
  * <p>A statement first locks the tables that it writes, and only then reads them. The statement
@@ -136,14 +136,14 @@ public final class AcidWriter {
         ErrorCode.TIMED_OUT,
         "Cannot start writing to "
             + names
-            + ", because other statements have kept committing conflicting writes for more than "
+            + ", because other statements have been committing conflicting writes for more than "
             + lockTimeoutMillis
             + " ms; run the statement again");
   }
 
   /**
-   * Opens a transaction. The new transaction is aborted if the statement is cancelled just as the
-   * metastore responds.
+   * Opens a transaction. If the statement is cancelled while the metastore's response arrives, this
+   * method aborts the new transaction, so that it does not stay open.
    */
   private Transaction openTransaction(
       String queryId, String tables, CancellationToken cancellation) {

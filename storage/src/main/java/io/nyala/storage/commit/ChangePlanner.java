@@ -52,7 +52,10 @@ final class ChangePlanner {
 
   private final String hdfsUser;
 
-  /** The rows that exist before an append, by partition name. Filled by {@link #plan}. */
+  /**
+   * The rows that exist before an append, by partition name. The method {@link #plan} fills this
+   * map.
+   */
   private final Map<String, ExistingRows> existingRows = new HashMap<>();
 
   /**
@@ -222,7 +225,8 @@ final class ChangePlanner {
                 + partition.name()
                 + " of table "
                 + tableAtPlanningTime.name()
-                + ": its file format differs from the table's. Drop the partition, or change its format"
+                + ": its file format differs from the table's. Drop the partition, or change its"
+                + " format"
                 + " with ALTER TABLE … PARTITION … SET FILEFORMAT or SET SERDE and overwrite its"
                 + " rows");
   }
@@ -261,8 +265,8 @@ final class ChangePlanner {
   }
 
   /**
-   * Returns the planned change of a partition with more files added. Used when an earlier target of
-   * the same statement writes to the same partition.
+   * Returns the planned change of a partition with more files added. This method is needed when an
+   * earlier target of the same statement writes to the same partition.
    */
   private static PartitionChange withAppendedFiles(
       PartitionChange earlier, String name, List<WrittenFile> written) {
@@ -323,9 +327,9 @@ final class ChangePlanner {
   record ExistingRows(long rows, Set<String> columnsWithStatistics) {}
 
   /**
-   * Returns the updates of column statistics that the new rows require. Call after {@link #plan}. A
-   * partition gets no update if the number of its existing rows is unknown, or if the tasks
-   * gathered no statistics for some of its new rows.
+   * Returns the updates of column statistics that the new rows require. Call this method after
+   * {@link #plan}. A partition gets no update if the number of its existing rows is unknown, or if
+   * the tasks gathered no statistics for some of its new rows.
    */
   List<StatisticsDelta> columnStatisticsChanges(SinkReport report) {
     return columnStatisticsChanges(

@@ -98,8 +98,9 @@ public final class CommitSteps {
   }
 
   /**
-   * The clock that decides when old commit records are deleted. It does not follow jumps of the
-   * system clock, which could cause files to be purged while they are still needed.
+   * The clock that decides when old commit records are deleted. This clock does not follow jumps of
+   * the system clock, because such a jump could cause records to be purged while they are still
+   * needed.
    */
   private final Clock purgeClock = SteadyClock.create();
 
@@ -138,8 +139,9 @@ public final class CommitSteps {
   }
 
   /**
-   * Checks that HDFS lets the writing user perform the steps that follow the commit decision.
-   * Called before the decision, because the write must be completed once the decision is stored.
+   * Checks that HDFS lets the writing user perform the steps that follow the commit decision. This
+   * check runs before the decision, because the write must be completed once the decision is
+   * stored.
    *
    * @throws NyalaException ACCESS_DENIED
    */
@@ -178,8 +180,8 @@ public final class CommitSteps {
   }
 
   /**
-   * Checks that the service user can access the table's directory. When partitions are added, the
-   * metastore looks up their directories as that user.
+   * Checks that the service user, the account that Nyala itself runs as, can access the table's
+   * directory. When partitions are added, the metastore looks up their directories as that user.
    */
   private void requireServiceUserAccess(TableChange change) {
     if (TemporaryMetastore.isTemporary(change.table())) {
@@ -193,14 +195,15 @@ public final class CommitSteps {
           "Cannot add partitions to "
               + change.table()
               + ": the metastore looks up the partition directories as the service user, who cannot"
-              + " access the table's directory. Give the service user execute permission on that directory.",
+              + " access the table's directory. Give the service user execute permission on that"
+              + " directory.",
           e);
     }
   }
 
   /**
-   * Undoes the metastore changes of a write whose commit decision was withdrawn. Called after the
-   * write's new files were removed.
+   * Undoes the metastore changes of a write whose commit decision was withdrawn. Call this method
+   * after the write's new files were removed.
    */
   void revertMetastoreChanges(CommitRecord record) {
     for (TableChange change : record.tables()) {
@@ -310,7 +313,7 @@ public final class CommitSteps {
                 .allMatch(file -> files.statusOrNull(new Path(file)) == null);
     if (isDropped) {
       LOG.warn(
-          "{} new files of table {} are missing in {}: the table was probably dropped",
+          "{} new files of table {} are missing from {}: the table was probably dropped",
           change.moves().size(),
           change.table(),
           change.stagingLocation());
@@ -409,8 +412,8 @@ public final class CommitSteps {
 
   /**
    * Confirms the write marks (named values that are committed with the rows), deletes the replaced
-   * files and the staging directories, and marks the record as finished. Called after the new state
-   * has become visible.
+   * files and the staging directories, and marks the record as finished. Call this method after the
+   * write's new files have become visible to readers.
    */
   void finish(CommitRecord record) {
     if (!record.marksKey().isEmpty()) {
@@ -484,7 +487,7 @@ public final class CommitSteps {
       hdfs.fileSystem(directory).delete(directory, false);
     } catch (java.io.IOException e) {
       LOG.debug(
-          "Cannot remove directory {}, which may not be empty: {}",
+          "Cannot remove directory {}, which possibly is not empty: {}",
           directory,
           HdfsAccess.firstLine(e));
     }

@@ -43,14 +43,17 @@ public final class DeferredDeletions {
     }
   }
 
-  /** Retries the removal of each recorded directory. Called periodically. */
+  /**
+   * Retries the removal of each recorded directory. The coordinator calls this method periodically.
+   */
   public void retryDeletions() {
     for (Path noteFile : commitLog.listNotes(NOTE_FILE_SUFFIX)) {
       try (InputStream in = hdfs.open(noteFile.toString())) {
         removeDirectoryAndNote(noteFile, HiddenDirectory.decode(in.readAllBytes()));
       } catch (IOException | NyalaException e) {
         LOG.warn(
-            "Cannot delete a dropped directory yet; the deletion will be retried (note file {}): {}",
+            "Cannot delete a dropped directory yet; the deletion will be retried (it is recorded"
+                + " in the file {}): {}",
             noteFile,
             HdfsAccess.firstLine(e));
       }

@@ -103,9 +103,9 @@ public final class DirectoryMoves {
   }
 
   /**
-   * Checks that a table has no unfinished directory move or write. Required before the table is
-   * renamed or gets another location, because recovery would look for files at the old location.
-   * Callers hold the table's lock.
+   * Checks that a table has no unfinished directory move or write. This check is required before
+   * the table is renamed or gets another location, because recovery would look for files at the old
+   * location. Callers hold the table's lock.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */
@@ -156,7 +156,7 @@ public final class DirectoryMoves {
         isMoved = moveToRegisteredLocation(move);
       } catch (NyalaException alignmentFailure) {
         LOG.warn(
-            "The directory of table {} may not be at the location that the metastore"
+            "The directory of table {} might not be at the location that the metastore"
                 + " records; recovery will move the directory if needed",
             move.table(),
             alignmentFailure);

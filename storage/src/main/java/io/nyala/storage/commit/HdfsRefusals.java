@@ -17,7 +17,7 @@ public final class HdfsRefusals {
   private final Map<String, Long> firstRefusalNanos = new ConcurrentHashMap<>();
 
   /**
-   * Creates an empty list of refusals.
+   * Creates a tracker that has recorded no refusals yet.
    *
    * @param permanentAfterMillis duration after which a refusal is considered permanent
    * @param nanoTime a clock like {@link System#nanoTime}

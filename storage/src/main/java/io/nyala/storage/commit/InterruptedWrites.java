@@ -12,9 +12,9 @@ import java.util.List;
  * Completes or rolls back the writes of one statement at once, without waiting for the periodic
  * recovery. The statement has either failed or been taken over by another coordinator.
  *
- * <p>This is safe even if the statement's coordinator is only paused. The commit log, which stores
- * the state of each write in HDFS, accepts either the commit or the rollback of a write, never
- * both. Thread-safe; blocks on the metastore and the NameNode.
+ * <p>Ending the writes is safe even if the statement's coordinator is only paused. The commit log,
+ * which stores the state of each write in HDFS, accepts either the commit or the rollback of a
+ * write, never both. Thread-safe; blocks on the metastore and the NameNode.
  */
 public final class InterruptedWrites {
   private final CommitLog commitLog;

@@ -54,7 +54,8 @@ public final class MarkOutcomes {
    * write is first completed or prevented from committing.
    *
    * @param table the table's present name
-   * @param isOverdue whether to end the write even if its coordinator seems to work on it
+   * @param isOverdue whether to end the write even if its coordinator still seems to be working on
+   *     the write
    * @param heldLocks the tables on which the caller has a writer's lock
    */
   Outcome of(Claim claim, TableName table, boolean isOverdue, Set<TableName> heldLocks) {
@@ -99,9 +100,9 @@ public final class MarkOutcomes {
   }
 
   /**
-   * Ends a metastore transaction. The metastore forgets ended transactions after a while. The
-   * outcome is then read from a table parameter. When a transaction commits, it sets that parameter
-   * to the id of its claim.
+   * Aborts the metastore transaction of a claim unless it has committed, and returns its outcome.
+   * The metastore forgets ended transactions after a while. The outcome is then read from a table
+   * parameter. When a transaction commits, it sets that parameter to the id of its claim.
    */
   private Outcome endTransaction(Claim claim, TableName name) {
     Optional<Boolean> isCommitted =

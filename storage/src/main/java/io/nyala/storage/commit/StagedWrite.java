@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The writes of one statement, which are committed or aborted together. A target is a table or
  * directory that the statement writes to. Methods identify a target by its position in the
- * statement's list of targets. Used by one thread at a time.
+ * statement's list of targets. Only one thread at a time may use an instance.
  */
 public interface StagedWrite {
   /**

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Drops a new table after the statement that created it has failed. The directory of a
  * non-transactional table may hold files that the statement did not write. These files are kept,
- * even if DROP TABLE would delete them. Blocks on metastore and NameNode.
+ * even if DROP TABLE would delete them. The methods block on calls to the metastore and the
+ * NameNode.
  */
 public final class TableCreationRollback {
   private static final Logger LOG = LoggerFactory.getLogger(TableCreationRollback.class);

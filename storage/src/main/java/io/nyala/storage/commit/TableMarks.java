@@ -37,13 +37,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the {@linkplain io.nyala.storage.marks write marks} of tables, and changes them as part of
  * commits. Write marks are named values that are committed together with a table's rows. Callers
- * have authorized the access. Thread-safe; blocks on the metastore and on HDFS.
+ * must check the user's access first. Thread-safe; blocks on the metastore and on HDFS.
  *
  * <p>Just before its commit, a write to a plain (non-transactional) or transactional table adds a
  * claim to the {@link MarkLog}. A claim is an entry that proposes the write's new marks. The commit
- * record or the metastore transaction of the write decides whether the claim counts. Other
- * statements wait for that outcome before they read or claim the table's marks. The protocol needs
- * no lock. An Iceberg table keeps its marks in its metadata instead.
+ * record or the metastore transaction of the write decides whether the proposed marks take effect.
+ * Other statements wait for that outcome before they read or claim the table's marks. The protocol
+ * needs no lock. An Iceberg table keeps its marks in its metadata instead.
  */
 public final class TableMarks {
   private static final Logger LOG = LoggerFactory.getLogger(TableMarks.class);
@@ -183,7 +183,7 @@ public final class TableMarks {
       markLog.delete(tableKeyOf(table));
     } catch (NyalaException e) {
       LOG.warn(
-          "Cannot delete the marks of the dropped table {}: {}",
+          "Cannot delete the write marks (exactly-once records) of the dropped table {}: {}",
           table.getTableName(),
           e.getMessage());
     }

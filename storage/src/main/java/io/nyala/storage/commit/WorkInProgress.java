@@ -16,7 +16,7 @@ public final class WorkInProgress {
   private final Set<String> runningWorkKeys = ConcurrentHashMap.newKeySet();
 
   /**
-   * Creates an empty list of work.
+   * Creates a tracker with no running work.
    *
    * @param coordinatorName name of this process, unique among all coordinators and the same after a
    *     restart

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The writes of one statement to non-transactional tables. They are staged, and then committed or
- * rolled back together. Used by one thread at a time.
+ * The writes of one statement to non-transactional tables. The new files are written to staging
+ * directories, and the writes are then committed or rolled back together. Only one thread at a time
+ * may use an instance.
  *
  * <p>The commit decision is the moment at which the write's commit record is stored in HDFS. If the
  * coordinator dies, recovery ({@link WriteTransactions#recover}) completes the write if that record
@@ -53,6 +54,10 @@ public final class WriteTransaction implements StagedWrite {
    */
   private boolean isReportedToChangeGate;
 
+  /**
+   * The change of the table's write marks, which are named values that are committed together with
+   * the rows.
+   */
   private Optional<TableMarks.Update> marksUpdate = Optional.empty();
 
   /** The id of the lock that {@link #lockDirectories} took; 0 for none. */
@@ -118,12 +123,12 @@ public final class WriteTransaction implements StagedWrite {
     }
   }
 
-  /** Like {@link #commit(List)}, for a single target and files without statistics. */
+  /** Commits as {@link #commit(List)} does, for a single target and files without statistics. */
   public Result commit(List<WrittenFile> files, String staticPartition) {
     return commit(new SinkReport(files, List.of()), staticPartition);
   }
 
-  /** Like {@link #commit(List)}, for a single target. */
+  /** Commits as {@link #commit(List)} does, for a single target. */
   public Result commit(SinkReport report, String staticPartition) {
     return commit(List.of(new Output(report, staticPartition))).get(0);
   }
@@ -247,8 +252,8 @@ public final class WriteTransaction implements StagedWrite {
   /**
    * Plans the changes. If the changes overwrite partitions outside of their table's directory, this
    * method locks the directories of those partitions and plans again. Another table may share these
-   * directories, and a merge of its small files may have replaced files before the lock was
-   * granted.
+   * directories, and a merge of that table's small files may have replaced files before the lock
+   * was granted.
    */
   private List<TableChange> planChangesUnderLock(
       List<SinkReport> reports,
@@ -370,7 +375,8 @@ public final class WriteTransaction implements StagedWrite {
                     + ", because a step of the commit failed: "
                 : "The new rows of "
                     + record.tableNames()
-                    + " are committed, but deleting the replaced files failed; these files are hidden and"
+                    + " are committed, but deleting the replaced files failed; these files are"
+                    + " hidden and"
                     + " will be deleted later: ")
             + failure.getMessage(),
         failure);

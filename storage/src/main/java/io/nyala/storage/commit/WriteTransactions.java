@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * CommitLog}. To commit, the write stores a commit record, which lists all steps of the commit. The
  * write is then "decided", and any coordinator can complete it.
  *
- * <p>One instance for each coordinator; thread-safe; all methods block on metastore and NameNode.
+ * <p>Each coordinator has one instance. The class is thread-safe. All methods block on calls to the
+ * metastore and the NameNode.
  *
  * <p>Order of calls: {@link #begin}, then tasks write below {@link
  * WriteTransaction#stagingLocation}, then {@link WriteTransaction#commit} or {@link
@@ -108,8 +109,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Like {@link #begin(List, String, CancellationToken, long)}, for one target whose files are
-   * written as the service user.
+   * Begins a write as {@link #begin(List, String, CancellationToken, long)} does, for one target
+   * whose files are written as the service user.
    */
   public WriteTransaction begin(
       TableSnapshot table,
@@ -210,8 +211,9 @@ public final class WriteTransactions {
   }
 
   /**
-   * Removes the intent record and staging directories that {@link #beginStaging} created. Used for
-   * writes to transactional tables, which commit in the metastore and need no commit record.
+   * Removes the intent record and staging directories that {@link #beginStaging} created. This
+   * method serves writes to transactional tables, which commit in the metastore and need no commit
+   * record.
    */
   void endStaging(CommitRecord intent) {
     rollBackNowOrLater(intent, this::rollBack);
@@ -615,8 +617,8 @@ public final class WriteTransactions {
   }
 
   /**
-   * Releases a write's lock. Called when this process stops working on the write, whether the write
-   * succeeded or not.
+   * Releases a write's lock, and records that the write is no longer running here. Call this method
+   * when this process stops working on the write, whether the write succeeded or not.
    */
   void release(CommitRecord record) {
     workInProgress.end(writeKey(record));
@@ -659,8 +661,8 @@ public final class WriteTransactions {
 
   /**
    * Finishes or undoes the writes of coordinators that died, including those of this coordinator
-   * before its restart. Called at start and periodically. A write that can be neither finished nor
-   * undone is logged and retried by the next call.
+   * before its restart. The coordinator calls this method at start and then periodically. A write
+   * that can be neither finished nor undone is logged and retried by the next call.
    *
    * @return number of writes that were finished or undone
    */

@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes one request from the metastore's compaction queue:
+ * Executes one request from the metastore's compaction queue. A compaction merges the base and
+ * delta directories of a transactional table or partition. This class:
  *
  * <ol>
  *   <li>opens a transaction, locks the partition and reads which writes are committed or aborted;
@@ -110,7 +111,8 @@ final class Compaction {
   private Optional<String> compact(CompactionTransaction openTransaction) {
     if (request.getType() != CompactionType.MAJOR && request.getType() != CompactionType.MINOR) {
       return Optional.of(
-          "Nyala runs only minor and major compactions; submit the request to a compaction pool that is served by Hive's workers");
+          "Nyala runs only minor and major compactions; submit the request to a compaction pool"
+              + " that is served by Hive's workers");
     }
     openTransaction.lock(tableName, request.getPartitionname());
     Table tableBeforeSnapshot = services.catalog().loadTable(tableName);

@@ -20,10 +20,11 @@ import org.apache.hadoop.hive.common.ValidTxnList;
  * Writes the output directories of one compaction, and renames them to their final names.
  *
  * <p>A final name contains the id of the compaction's transaction, so readers ignore the directory
- * until that transaction commits. This protection is not enough. The metastore eventually deletes
- * its record of an aborted transaction, and readers then treat the transaction as committed. They
- * could then read the incomplete output of an aborted compaction. The output is therefore written
- * into a hidden staging directory and renamed only when it is complete.
+ * until that transaction commits. The id in the name alone does not protect readers, however. The
+ * metastore eventually deletes its record of an aborted transaction, and readers then treat the
+ * transaction as committed. Readers could then read the incomplete output of an aborted compaction.
+ * The output is therefore written into a hidden staging directory and renamed only when it is
+ * complete.
  */
 final class CompactionOutput {
   private static final String STAGING_PREFIX = "_tmp.nyala-compaction-";
@@ -154,7 +155,10 @@ final class CompactionOutput {
     }
   }
 
-  /** Deletes everything that was written. Must not be called once a commit has been sent. */
+  /**
+   * Deletes everything that was written. Do not call this method once the commit has been sent to
+   * the metastore.
+   */
   void discard() {
     for (Kind kind : plan.outputKinds()) {
       hdfs.delete(finalDirectory(kind));

@@ -105,8 +105,8 @@ record CompactionPlan(
   }
 
   /**
-   * Plans a compaction that only cleans up. Used if the metastore does not know which partitions an
-   * aborted write touched.
+   * Plans a compaction that writes nothing and only lets the metastore's cleaner run. Such a plan
+   * is needed if the metastore does not know which partitions an aborted write touched.
    */
   static CompactionPlan cleanupOnly(Path directory, VisibleWrites committedWrites) {
     long highestWriteId = highestClosedWriteId(committedWrites.writes());

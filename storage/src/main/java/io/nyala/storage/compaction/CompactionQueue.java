@@ -16,7 +16,10 @@ import org.apache.hadoop.hive.metastore.api.ThriftHiveMetastore;
 import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 
-/** The metastore's queue of compaction requests. Thread-safe; blocks on the metastore. */
+/**
+ * The metastore's queue of compaction requests. The class is thread-safe. Its methods block on
+ * calls to the metastore.
+ */
 public final class CompactionQueue {
   /**
    * The name of the default compaction pool. A pool is a named group of workers. Hive assigns

@@ -157,8 +157,8 @@ final class CompactionTransaction {
   }
 
   /**
-   * Commits. The call is retried if its response is lost, which is safe because the metastore
-   * accepts a repeated commit.
+   * Commits the transaction. The call is retried if its response is lost, which is safe because the
+   * metastore accepts a repeated commit.
    */
   void commit() {
     client.callIdempotent(

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker threads of a coordinator. They take requests from the metastore's compaction queue and
- * run them. Thread-safe.
+ * The threads of a coordinator that compact transactional tables. The threads take requests from
+ * the metastore's compaction queue and run these requests. Thread-safe.
  */
 public final class CompactionWorkers implements AutoCloseable {
   /**
@@ -81,7 +81,7 @@ public final class CompactionWorkers implements AutoCloseable {
   }
 
   /**
-   * Starts the configured number of workers. Called at most once.
+   * Starts the configured number of workers. Call this method at most once.
    *
    * @param memoryFactory creates the memory context of one compaction; its argument is the memory
    *     limit in bytes
@@ -173,7 +173,7 @@ public final class CompactionWorkers implements AutoCloseable {
                 + " coordinator leaves compactions to Hive; set nyala.compaction.threads to 0");
       }
     } else if (!alreadyLogged) {
-      LOG.warn("Cannot use the metastore's queue of compactions: {}", HdfsAccess.firstLine(e));
+      LOG.warn("Cannot use the metastore's compaction queue: {}", HdfsAccess.firstLine(e));
     }
   }
 
@@ -206,7 +206,10 @@ public final class CompactionWorkers implements AutoCloseable {
     busyWorkerCount--;
   }
 
-  /** Leaves further requests to other workers. The running compactions continue. */
+  /**
+   * Stops taking requests from the queue, and so leaves them to the workers of other processes. The
+   * running compactions continue.
+   */
   public synchronized void stopTakingRequests() {
     isDraining = true;
   }

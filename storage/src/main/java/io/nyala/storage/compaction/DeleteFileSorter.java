@@ -20,7 +20,7 @@ import org.apache.orc.TypeDescription.RowBatchVersion;
  * deletes rows from several data files.
  */
 final class DeleteFileSorter {
-  /** Number of events that are sorted in memory at a time. They take about 6 MB. */
+  /** Number of events that are sorted in memory at a time. That many events take about 6 MB. */
   static final int EVENTS_PER_RUN = 100_000;
 
   private final CompactionContext context;

@@ -23,8 +23,8 @@ import org.apache.orc.TypeDescription.RowBatchVersion;
  * A cursor over the events (inserted rows or keys of deleted rows) of one ORC file of a
  * transactional table. The cursor reads the file in batches, and generates the row keys if the file
  * does not store them. A row key consists of write id, bucket and row id. The cursor checks that
- * the keys are in ascending order, because a merge of unsorted files would miss deletes. Used by
- * one thread.
+ * the keys are in ascending order, because a merge of unsorted files would miss deletes. Only one
+ * thread may use a cursor.
  */
 final class EventCursor implements Closeable, Comparable<EventCursor> {
   static final int BATCH_ROWS = 1024;
@@ -197,7 +197,7 @@ final class EventCursor implements Closeable, Comparable<EventCursor> {
       throw corruptFileError(
           "has events with the operation code "
               + acidColumnValues[0][position]
-              + "; only Hive 2 wrote that code into this kind of file");
+              + "; only Hive 2 wrote that operation code into this kind of file");
     }
     writeId = nextWriteId;
     bucket = nextBucket;

@@ -15,7 +15,7 @@ import org.apache.hadoop.io.IOUtils;
  * Merges files of events into one file. An event is an inserted row or the key of a deleted row.
  * The input files and the output are sorted by row key. The merge drops the events of aborted
  * writes, and the rows whose keys are in the delete files. Memory use does not depend on the number
- * of rows or deletes. Used once, by one thread.
+ * of rows or deletes. An instance performs one merge, on one thread.
  */
 final class EventMerge implements Closeable {
   private final PriorityQueue<EventCursor> sources = new PriorityQueue<>();
@@ -128,7 +128,8 @@ final class EventMerge implements Closeable {
               ErrorCode.STALE_SNAPSHOT,
               "Cannot compact yet: a row of write "
                   + cursor.writeId()
-                  + " was deleted by a write with a lower id, so both writes must be compacted together. Try"
+                  + " was deleted by a write with a lower id, so both writes must be compacted"
+                  + " together. Try"
                   + " again when the open transactions on the table have ended");
         }
         deletes.add(cursor);

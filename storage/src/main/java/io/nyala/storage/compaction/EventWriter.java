@@ -20,9 +20,9 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.Writer;
 
 /**
- * Writes one ORC file of events (inserted rows or keys of deleted rows). It takes the selected rows
- * directly from the batches of the readers, so that no value is copied or converted. Used by one
- * thread.
+ * Writes one ORC file of events (inserted rows or keys of deleted rows). The writer takes the
+ * selected rows directly from the batches of the readers, so that no value is copied or converted.
+ * Only one thread may use a writer.
  */
 final class EventWriter implements Closeable {
   private static final int NANOS_PER_MILLI = 1_000_000;

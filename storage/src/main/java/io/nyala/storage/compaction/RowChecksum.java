@@ -14,7 +14,7 @@ import java.util.Arrays;
 
 /**
  * A checksum of a sequence of rows. It depends on the values and their order, but not on how the
- * rows are divided into batches or encoded in vectors. Used by one thread.
+ * rows are divided into batches or encoded in vectors. Only one thread may use an instance.
  */
 public final class RowChecksum {
   private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
-/** Reads whole files in a coordinator, with the readers that queries use. Blocks the caller. */
+/**
+ * Reads whole table files on a coordinator, with the same file readers that queries use. Reading
+ * blocks the calling thread.
+ */
 public final class WholeFileReader {
   private static final int BATCH_ROWS = 1024;
 

@@ -5,8 +5,8 @@ import io.nyala.spi.config.SiteConfiguration;
 import java.util.List;
 
 /**
- * Settings that apply if files are accessed as the user who runs the statement ({@code
- * hive.server2.enable.doAs}).
+ * Settings for impersonation, which means that files are accessed as the user who runs the
+ * statement ({@code hive.server2.enable.doAs}).
  *
  * @param probeUser the user that the server tries to impersonate at startup, to check that Hadoop
  *     permits impersonation

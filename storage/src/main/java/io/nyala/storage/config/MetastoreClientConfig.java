@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param maxConnections largest number of open connections to the metastore
  * @param timeoutMillis longest wait for one answer of the metastore
- * @param retryDurationMillis time for which calls to an unreachable metastore are retried
+ * @param retryDurationMillis how long calls to an unreachable metastore are retried
  * @param takesLocks whether writers take locks in the metastore
  */
 public record MetastoreClientConfig(

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Settings of one Iceberg REST catalog. The settings say where the catalog's secret (a bearer token
- * or an OAuth2 client secret) is stored. They never contain the secret itself.
+ * or an OAuth2 client secret) is stored. The settings never contain the secret itself.
  *
  * @param name the catalog's name, which is the prefix of its database names. The namespace {@code
  *     sales} appears as the database {@code <name>__sales}
@@ -189,7 +189,8 @@ public record RestCatalogConfig(
         || uri.getUserInfo() != null
         || uri.getQuery() != null
         || uri.getFragment() != null) {
-      throw invalidKeyError(key, "must be a URL with a host, and without user, password and query");
+      throw invalidKeyError(
+          key, "must be a URL with a host, and without a user, password or query string");
     }
     if (!"https".equals(uri.getScheme())
         && !("http".equals(uri.getScheme())

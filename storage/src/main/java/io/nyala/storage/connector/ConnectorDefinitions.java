@@ -36,7 +36,7 @@ public final class ConnectorDefinitions {
 
   /**
    * Checks a connector that is about to be stored. Hive and its metastore use the stored connector
-   * too. They pass the properties {@code hive.connector.*} to the JDBC driver, and the properties
+   * too. Both pass the properties {@code hive.connector.*} to the JDBC driver, and the properties
    * {@code hive.sql.*} can override the URL (see Hive's AbstractJDBCConnectorProvider). Among the
    * properties whose names begin with {@code hive.}, this method therefore accepts only the login,
    * the fetch size and the sizes of the connection pool.

@@ -111,7 +111,8 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
                             + database.name()
                             + " uses the connector "
                             + database.connector()
-                            + ", which does not exist. Create the connector, or drop the database"));
+                            + ", which does not exist. Create the connector, or drop the"
+                            + " database"));
     RemoteTable login =
         ConnectorDefinitions.asTable(connector, new TableName(database.name(), "*"));
     Map<String, String> properties = new HashMap<>(login.properties());
@@ -133,8 +134,8 @@ public final class ConnectorTables implements RemoteDatabases.TableSource {
 
   /**
    * Lists the tables, as a map from the lower-case name to the other server's spelling. If several
-   * names differ only in case, only the lower-case name is listed. If none of them is in lower
-   * case, all are left out.
+   * table names differ only in case, only the table whose name is in lower case is listed. If no
+   * such table exists, all these tables are left out.
    */
   private Map<String, String> listTables(JdbcHandler handler, RemoteTable schema) {
     Map<String, String> exactNames = new TreeMap<>();

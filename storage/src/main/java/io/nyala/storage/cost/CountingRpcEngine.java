@@ -40,7 +40,10 @@ public final class CountingRpcEngine extends ProtobufRpcEngine2 {
    */
   private static final Set<String> FILE_OPENING_METHODS = Set.of("create", "append");
 
-  /** The calls that a DataStreamer thread makes to get blocks and to repair its pipeline. */
+  /**
+   * The NameNode calls that a DataStreamer thread makes to allocate blocks and to repair its
+   * pipeline of DataNodes.
+   */
   private static final Set<String> STREAMER_METHODS =
       Set.of(
           "addBlock",

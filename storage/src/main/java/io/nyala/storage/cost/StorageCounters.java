@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.hadoop.fs.FileSystem;
 
 /**
- * The I/O counters of this process. Bytes come from the statistics that Hadoop's client keeps for
- * each kind of file system and each thread. Hadoop's statistics are static, so the counter of
- * metastore calls is static too. Thread-safe.
+ * The I/O counters of this process. The byte counts come from the statistics that Hadoop's client
+ * keeps for each kind of file system and each thread. Hadoop's statistics are static, so the
+ * counter of metastore calls is static too. Thread-safe.
  */
 public final class StorageCounters implements IoCounters {
   private static final LongAdder METASTORE_CALLS = new LongAdder();

@@ -77,7 +77,7 @@ public final class ExportDirectory {
       throw reader.invalidError(
           "it is larger than "
               + (ExportMetadataReader.MAX_BYTES >> 20)
-              + " MiB, so the export must have fewer partitions");
+              + " MiB. Export fewer partitions at a time");
     }
     try (InputStream in = hdfs.fileSystem(file).open(file)) {
       return reader.read(in);

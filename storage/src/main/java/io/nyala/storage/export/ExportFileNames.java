@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /**
  * Generates Hive-style names for the files of one export, such as {@code 000003_0}, {@code
- * 000003_0_copy_1}. When Hive imports files into a full ACID table, it derives the keys of their
- * rows from such names (AcidUtils.ORIGINAL_PATTERN).
+ * 000003_0_copy_1}. The names matter because Hive derives row keys from them when it imports the
+ * files into a full ACID table (AcidUtils.ORIGINAL_PATTERN).
  */
 final class ExportFileNames {
   private static final Pattern EXTENSION = Pattern.compile("\\.[A-Za-z]\\w{0,14}$");

@@ -131,7 +131,9 @@ final class ExportMetadataReader {
   }
 
   private <T extends TBase<?, ?>> T decode(JsonParser json, T object) throws IOException {
-    require(json.currentToken() == JsonToken.VALUE_STRING, "a table or partition is not a string");
+    require(
+        json.currentToken() == JsonToken.VALUE_STRING,
+        "the entry for a table or partition is not a JSON string");
     byte[] bytes = json.getText().getBytes(UTF_8);
     // Thrift skips unknown fields recursively, without a depth limit. Parse the text with Jackson
     // first, which rejects deep nesting.

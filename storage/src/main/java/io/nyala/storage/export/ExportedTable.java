@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param table the definition of a table that can read the exported files. This definition is never
  *     transactional, because an export holds plain files
- * @param transactionalType the type of the table that was exported
+ * @param transactionalType the transactional type of the original table that was exported
  * @param partitions the exported partitions; an unpartitioned table has one with an empty name
  */
 public record ExportedTable(

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which properties of a table remain true for a copy of the table in another cluster. */
+/**
+ * Decides which properties of a table are portable, that is, remain valid for a copy of the table
+ * in another cluster.
+ */
 public final class PortableProperties {
   private static final String NYALA_PREFIX = "nyala.";
 

@@ -39,7 +39,7 @@ public final class StagingFileCopier {
   private final List<Copy> copies = new ArrayList<>();
 
   /**
-   * Creates an empty list of copies.
+   * Creates a copier that has no files to copy yet.
    *
    * @param hdfs reads and writes the files as the statement's user
    */
@@ -125,6 +125,8 @@ public final class StagingFileCopier {
   private static NyalaException fileChangedError(Path file) {
     return new NyalaException(
         ErrorCode.STALE_SNAPSHOT,
-        "Cannot copy " + file + ": it was changed or removed meanwhile; run the statement again");
+        "Cannot copy "
+            + file
+            + ": it was changed or removed while the statement ran; run the statement again");
   }
 }

@@ -19,11 +19,11 @@ public final class FileIdentity {
    * Returns the id of a file, or 0 if the file system has none. Files without an id are not cached.
    *
    * <ul>
-   *   <li>In HDFS it is the inode id.
-   *   <li>In S3 and Azure it is a hash of the entity tag (ETag), which changes whenever the content
-   *       changes.
-   *   <li>In Google Cloud Storage and Ozone it is the modification time, which the server sets in
-   *       milliseconds.
+   *   <li>In HDFS, the id is the inode id.
+   *   <li>In S3 and Azure, the id is a hash of the entity tag (ETag), which changes whenever the
+   *       content changes.
+   *   <li>In Google Cloud Storage and Ozone, the id is the modification time, which the server sets
+   *       in milliseconds.
    * </ul>
    */
   public static long id(FileStatus status) {

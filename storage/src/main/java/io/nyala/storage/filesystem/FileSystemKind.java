@@ -41,8 +41,8 @@ public enum FileSystemKind {
 
   /**
    * Returns the name of the add-on that contains the connector library for this file system. An
-   * add-on is an optional package, installed with the command {@code nyala add}. Empty if the
-   * connector is built in.
+   * add-on is an optional package, installed with the command {@code nyala add}. Returns empty if
+   * the connector is built in.
    */
   public Optional<String> addOn() {
     return addOnName.isEmpty() ? Optional.empty() : Optional.of(addOnName);

@@ -41,7 +41,10 @@ public final class MountTable {
    */
   public record Mount(String name, String target) {}
 
-  /** Ordered by descending length of the name, so that the innermost mount point comes first. */
+  /**
+   * The mount points, ordered by descending length of their paths, so that the innermost mount
+   * point comes first.
+   */
   private final List<Mount> mounts;
 
   /**

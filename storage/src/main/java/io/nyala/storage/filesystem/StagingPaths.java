@@ -30,8 +30,8 @@ public final class StagingPaths {
 
   /**
    * Returns the final path of a staged file, {@code table/F}, assuming that its partition has the
-   * default location below the table. Empty if {@code staged} has neither of the two forms in the
-   * class comment.
+   * default location below the table. Returns empty if {@code staged} has neither of the two forms
+   * in the class comment.
    */
   public static Optional<Path> defaultFinalPath(Path staged) {
     String path = staged.toString();

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * commit completes it. Thread-safe; each stream is used by one thread at a time.
  */
 public final class UploadingFileSystem extends FilterFileSystem {
-  /** The size of the first parts. S3 requires at least 5 MiB for every part but the last. */
+  /**
+   * The size of the first parts of a multipart upload. S3 requires at least 5 MiB for every part
+   * but the last.
+   */
   private static final int INITIAL_PART_BYTES = 8 << 20;
 
   /**

@@ -5,7 +5,7 @@ import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
 
 /**
  * Converts decimals between {@link HiveDecimalWritable} and a 128-bit unscaled value that is held
- * in two longs (high and low). It allocates no objects. Not thread-safe.
+ * in two longs (high and low). The conversions allocate no objects. Not thread-safe.
  */
 public final class Decimal128Converter {
 

@@ -6,9 +6,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one split with blocking calls. Used by one thread at a time: an I/O thread, or the
- * consumer's thread if the next batch needs no I/O. {@code ReadAheadSource} turns a reader into a
- * non-blocking source.
+ * Reads one split (a byte range of a file) with blocking calls. Only one thread at a time may use a
+ * reader: an I/O thread, or the consumer's thread if the next batch needs no I/O. {@code
+ * ReadAheadSource} turns a reader into a non-blocking source.
  */
 public interface FileReader {
   /**

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 @FunctionalInterface
 public interface FileScanChooser {
   /**
-   * Returns the specification of what to read from the file. Called once.
+   * Returns the specification of what to read from the file. The reader calls this method once.
    *
    * @param fields supplies the columns of the schema that is stored in the file
    */

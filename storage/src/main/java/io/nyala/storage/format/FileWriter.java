@@ -2,7 +2,7 @@ package io.nyala.storage.format;
 
 import java.io.IOException;
 
-/** Writes one file with blocking calls. Used by one thread at a time, on I/O threads. */
+/** Writes one file with blocking calls. The calls run on I/O threads, one at a time. */
 public interface FileWriter {
   /**
    * Appends rows. The first {@code count} entries of {@code rows} give the positions, within {@code

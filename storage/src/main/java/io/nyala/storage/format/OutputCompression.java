@@ -21,9 +21,9 @@ public final class OutputCompression {
   private OutputCompression() {}
 
   /**
-   * Returns the table properties with the session's compression settings added. Call it only if the
-   * session has enabled compressed output. Hive's defaults apply to missing settings. The table's
-   * own values take precedence.
+   * Returns the table properties with the session's compression settings added. Call this method
+   * only if the session has enabled compressed output. Hive's defaults apply to missing settings.
+   * The table's own values take precedence.
    */
   public static Map<String, String> withSessionCompression(
       Map<String, String> tableProperties, Function<String, Optional<String>> session) {

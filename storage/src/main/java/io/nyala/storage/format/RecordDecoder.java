@@ -4,8 +4,8 @@ import io.nyala.spi.vector.Vector;
 import java.util.List;
 
 /**
- * Converts serialized messages (also called records) to columns. Each message holds one row. Used
- * by one thread at a time.
+ * Converts serialized messages (also called records) to columns. Each message holds one row. Only
+ * one thread at a time may use a decoder.
  */
 public interface RecordDecoder {
   /**

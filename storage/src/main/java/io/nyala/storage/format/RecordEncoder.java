@@ -2,7 +2,10 @@ package io.nyala.storage.format;
 
 import java.io.IOException;
 
-/** Serializes each row as one message, such as a Kafka record. Used by one thread at a time. */
+/**
+ * Serializes each row as one message, such as a Kafka record. Only one thread at a time may use an
+ * encoder.
+ */
 @FunctionalInterface
 public interface RecordEncoder {
   /** Returns the message for one row. */

@@ -13,10 +13,10 @@ import org.apache.hadoop.fs.Seekable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one file, taking bytes from the cache if it has them. Bytes that are not cached are always
- * read from the same version of the file as the cached bytes, even if the file is replaced
- * meanwhile. To ensure this, the file is either opened in advance, or opened and version-checked at
- * the first cache miss. Used by one thread at a time.
+ * Reads one file, and takes the bytes from the {@link FileCache} where possible. Bytes that are not
+ * cached are always read from the same version of the file as the cached bytes, even if the file is
+ * replaced meanwhile. To ensure this, the file is either opened in advance, or opened and
+ * version-checked at the first cache miss. Only one thread at a time may use a stream.
  */
 final class CachedInput extends InputStream implements Seekable, PositionedReadable {
   /** Largest number of cache pieces (fixed-size parts of the file) that one read fetches. */

@@ -21,7 +21,7 @@ final class Connectors {
 
   /**
    * Returns an error with installation instructions if a path could not be opened because its
-   * connector is not installed. Empty if the failure has another cause.
+   * connector is not installed. Returns empty if the failure has another cause.
    */
   static Optional<NyalaException> notInstalledError(Path path, Throwable failure) {
     boolean isMissing = false;

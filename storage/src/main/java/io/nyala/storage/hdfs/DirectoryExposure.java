@@ -21,9 +21,9 @@ import org.apache.hadoop.fs.permission.FsAction;
 /**
  * Reports the users and groups that have access to directories in HDFS, other than the server's own
  * user. Anybody with such access can read the data directly, bypassing Ranger policies. Owners,
- * groups, modes and ACLs are considered; decisions of a NameNode authorization plug-in are not.
- * Blocks on the NameNode. An instance caches the permissions that it has read, so create a new
- * instance for each check to see current permissions. Not thread-safe.
+ * groups, modes and ACLs are considered; decisions of a NameNode authorization plug-in are not. The
+ * methods block on calls to the NameNode. An instance caches the permissions that it has read, so
+ * create a new instance for each check to see current permissions. Not thread-safe.
  */
 public final class DirectoryExposure {
   private final HdfsAccess hdfs;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileCache {
   /**
-   * Size of a cached piece in bytes. It is well below the size at which the G1 collector treats an
-   * array as a humongous object.
+   * Size of a cached piece of a file in bytes. This size is well below the size at which the G1
+   * collector treats an array as a humongous object.
    */
   static final int PIECE_BYTES = 128 << 10;
 
@@ -130,8 +130,8 @@ public final class FileCache {
   }
 
   /**
-   * Returns a file system that reads one file through the cache. Call it only if the cache is
-   * enabled.
+   * Returns a file system that reads one file through the cache. Call this method only if the cache
+   * is enabled.
    *
    * @param check runs before the file is opened, and throws unless HDFS still has this version of
    *     the file. If a check is given, the file is opened only at the first cache miss. If null,

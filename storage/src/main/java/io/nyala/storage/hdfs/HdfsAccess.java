@@ -164,8 +164,8 @@ public final class HdfsAccess {
    * Shortens the wait when a file is closed. On close, the HDFS client polls the NameNode until the
    * file is complete. The NameNode completes a file when a DataNode has reported its last block,
    * which takes a few milliseconds. With Hadoop's default, the client first waits 400 ms. That wait
-   * is most of the time needed to write a small file. Values that the site files set explicitly
-   * take precedence.
+   * is most of the time needed to write a small file. This method therefore lowers the first delay
+   * and raises the number of retries. Values that the site files set explicitly take precedence.
    */
   private static Configuration withFastFileClose(Configuration site) {
     Configuration tuned = new Configuration(site);
@@ -266,7 +266,8 @@ public final class HdfsAccess {
           "Files in an object store cannot be used under impersonation ("
               + IMPERSONATION_KEY
               + "), because the store sees only the server's credentials and cannot check"
-              + " the permissions of each user. If access policies are enough to protect the store, an "
+              + " the permissions of each user. If access policies are enough to protect the"
+              + " store, an "
               + "administrator can add the store to "
               + FileSystemConfig.SHARED_CREDENTIALS_KEY_NAME);
     }
@@ -326,8 +327,8 @@ public final class HdfsAccess {
   }
 
   /**
-   * Checks with HDFS that the user may read a file. Called before the file's content is served from
-   * a cache.
+   * Checks with HDFS that the user may read a file. Call this method before the file's content is
+   * served from a cache.
    *
    * @throws NyalaException ACCESS_DENIED if the impersonated user may not read the file
    */

@@ -13,8 +13,8 @@ import org.apache.hadoop.fs.permission.FsAction;
 /**
  * Checks in advance that a user has the HDFS permissions for the later steps of a statement. A
  * refusal during those steps would leave the statement's changes half applied. HDFS checks the
- * permissions again when the steps run, so passing this check does not grant any access.
- * Thread-safe; blocks on the NameNode.
+ * permissions again when the steps run, so passing this check does not grant any access. The class
+ * is thread-safe. Its methods block on calls to the NameNode.
  */
 public final class HdfsPermissionCheck {
   private final HdfsAccess hdfs;

@@ -185,7 +185,8 @@ public final class Locations {
     if (!path.isAbsolute()) {
       throw invalidLocation(
           location,
-          "it is a relative path. Give an absolute path or a full URI, such as hdfs://cluster/data");
+          "it is a relative path. Give an absolute path or a full URI, such as"
+              + " hdfs://cluster/data");
     }
     if (authority != null && scheme == null) {
       throw invalidLocation(
@@ -241,18 +242,20 @@ public final class Locations {
     String path = name.toUri().getPath();
     for (String element : path.split("/", -1)) {
       if (element.equals("..") || element.equals(".")) {
-        throw invalidLocation(location, "it leads out of the file system's root");
+        throw invalidLocation(location, "it points above the root of the file system");
       }
       if (ALIAS_DIRECTORIES.contains(element)) {
         throw invalidLocation(
             location,
-            "it is in a directory that shows files under an alias. Use the files' original path, or copy them out of "
+            "it is in a directory that shows files under an alias. Use the files' original path,"
+                + " or copy them out of "
                 + element);
       }
       if (kind == FileSystemKind.AZURE && (element.endsWith(".") || element.contains("\\"))) {
         throw invalidLocation(
             location,
-            "one of its path elements contains a backslash or ends with a dot, so Azure may resolve it to a different path");
+            "one of its path elements contains a backslash or ends with a dot, so Azure may"
+                + " resolve it to a different path");
       }
     }
     String directory = withTrailingSlash(path);

@@ -34,7 +34,8 @@ public final class ParallelCalls {
 
   /**
    * Runs the action for every item and returns when all calls have finished. After a failure no
-   * further item is started. The first failure is thrown when the items in progress have ended.
+   * further item is started. The method throws the first failure after the calls that were already
+   * running have ended.
    */
   public <T> void forEach(List<T> items, Consumer<T> action) {
     if (items.size() <= 1) {

@@ -10,10 +10,10 @@ import org.apache.hadoop.fs.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system that prefetches the end of one file that is read without the file cache. ORC and
- * Parquet readers read the footer first and then the data before it. Each request to a DataNode
- * costs as much CPU time as transferring a few hundred KiB. This class saves requests by fetching
- * the whole tail of the file, or all of a small file, at once.
+ * A file system that prefetches the end of one file. It serves files that are read without the file
+ * cache. ORC and Parquet readers read the footer first and then the data before it. Each request to
+ * a DataNode costs as much CPU time as transferring a few hundred KiB. This class saves requests by
+ * fetching the whole tail of the file, or all of a small file, at once.
  */
 public final class TailPrefetchFileSystem extends FilterFileSystem {
   /**
@@ -57,7 +57,7 @@ public final class TailPrefetchFileSystem extends FilterFileSystem {
 
   /**
    * Serves positioned reads at the end of the file from memory. Sequential reads are not buffered.
-   * Used by one thread at a time.
+   * Only one thread at a time may use the stream.
    */
   private static final class TailBufferedInput extends FSInputStream {
     private final FSDataInputStream input;

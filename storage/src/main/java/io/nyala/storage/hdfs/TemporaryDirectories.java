@@ -175,7 +175,7 @@ public final class TemporaryDirectories {
   }
 
   /**
-   * Removes directories that no table needs. Called periodically. Must not be called while {@link
+   * Removes directories that no table needs. Call this method periodically, but never while {@link
    * #create} is running.
    *
    * @param usedLocations locations of this coordinator's temporary tables
@@ -233,7 +233,7 @@ public final class TemporaryDirectories {
         removed = false;
         continue;
       }
-      LOG.info("Removing {}, which no temporary table or upload uses", tableDirectory);
+      LOG.info("Removing {}, because no temporary table or upload uses it", tableDirectory);
       try {
         hdfs.as(end < 0 ? "" : name.substring(end + 1)).delete(tableDirectory);
         hdfs.delete(path);

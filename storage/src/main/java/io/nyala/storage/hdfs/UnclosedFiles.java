@@ -17,10 +17,14 @@ import org.apache.hadoop.hdfs.CannotObtainBlockLengthException;
  * restarted since, HDFS cannot tell the length of such a file, and refuses to open it (see {@code
  * DFSInputStream.readBlockLength}). Recovering the writer's lease closes the file.
  *
- * <p>Use this class only for the server's own files. A lease recovery also stops a living writer.
+ * <p>Use this class only for the server's own files. A lease recovery also takes the file away from
+ * a writer that is still running.
  */
 public final class UnclosedFiles {
-  /** DataNodes learn of a recovery with their next heartbeat, by default within three seconds. */
+  /**
+   * How long to wait for a lease recovery to close the files. DataNodes learn of a recovery with
+   * their next heartbeat, by default within three seconds.
+   */
   private static final Duration RECOVERY_WAIT = Duration.ofSeconds(15);
 
   private static final Duration POLL_PAUSE = Duration.ofMillis(100);
@@ -51,7 +55,7 @@ public final class UnclosedFiles {
     }
   }
 
-  /** Returns the files that are still open. */
+  /** Starts the lease recovery of each file, and returns the files that are still open. */
   private static List<Path> beginRecovery(LeaseRecoverable leases, List<Path> files)
       throws IOException {
     List<Path> stillOpen = new ArrayList<>();

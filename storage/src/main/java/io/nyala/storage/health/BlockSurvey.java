@@ -18,9 +18,9 @@ import org.apache.hadoop.hdfs.protocol.ErasureCodingPolicy;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /**
- * Counts the files and blocks below a set of directories, and the blocks that have a problem. Uses
- * only directory listings, which need no superuser, and never a cache. Skips hidden files. Not
- * thread-safe; blocks on the NameNode.
+ * Counts the files and blocks below a set of directories, and the blocks that have a problem. The
+ * survey uses only directory listings, which need no superuser, and never uses a cache. It skips
+ * hidden files. Not thread-safe; blocks on the NameNode.
  */
 public final class BlockSurvey {
   /**

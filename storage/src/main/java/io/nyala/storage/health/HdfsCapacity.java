@@ -47,7 +47,8 @@ public record HdfsCapacity(
           ErrorCode.NOT_SUPPORTED,
           "The default file system "
               + root
-              + " is not a single HDFS, so its capacity is unknown. Run hdfs dfs -df instead");
+              + " is not a single HDFS cluster, so its capacity is unknown. Run hdfs dfs -df"
+              + " instead");
     }
     try {
       FsStatus status = fileSystem.getStatus(root);

@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of the default HDFS at one moment.
+ * The state of the cluster's default file system, an HDFS, at one moment.
  *
  * @param nameService the name of the file system, as in {@code hdfs://name}
  * @param totals the disk space and block counts of the whole file system; empty if no NameNode is
  *     active
  * @param dataNodes the live and the dead DataNodes; empty if they could not be read
- * @param journalNodes empty if they could not be read, or if HDFS uses no JournalNodes
+ * @param journalNodes the JournalNodes; empty if they could not be read, or if HDFS uses no
+ *     JournalNodes
  * @param gaps messages about the parts of the state that could not be read; each message gives the
  *     reason
  */

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the state of the default HDFS, as the user of this process. The reader asks each NameNode
- * directly, with short timeouts and without the failover retries of Hadoop's client. It therefore
- * also answers while HDFS is down. Used by one thread at a time.
+ * directly, with short timeouts and without the failover retries of Hadoop's client. The reader
+ * therefore returns a result even while HDFS is down. Only one thread at a time may use a reader.
  */
 public final class HdfsStateReader implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -38,7 +38,10 @@ public final class HdfsStateReader implements AutoCloseable {
   private final HdfsAccess hdfs;
   private final Configuration configuration;
 
-  /** Created on first use, because the factory loads a trust store and starts a thread. */
+  /**
+   * The factory for HTTP connections to the NameNodes. It is created on first use, because the
+   * factory loads a trust store and starts a thread.
+   */
   private volatile @Nullable URLConnectionFactory httpConnectionFactory;
 
   public HdfsStateReader(HdfsAccess hdfs) {
@@ -59,7 +62,7 @@ public final class HdfsStateReader implements AutoCloseable {
     Optional<FileSystemTotals> totals = Optional.empty();
     NameNodeInfo info = new NameNodeInfo(List.of(), List.of());
     if (!"hdfs".equals(root.getScheme())) {
-      readFailures.add("The default file system " + root + " is not a single HDFS.");
+      readFailures.add("The default file system " + root + " is not a single HDFS cluster.");
       return new HdfsState(nameService, nameNodes, totals, List.of(), List.of(), readFailures);
     }
     for (Map.Entry<String, InetSocketAddress> node : nameNodeAddresses(root).entrySet()) {
@@ -155,7 +158,7 @@ public final class HdfsStateReader implements AutoCloseable {
       return NameNodeInfo.parse(in.readNBytes(MAX_RESPONSE_BYTES));
     } catch (IOException | AuthenticationException | IllegalArgumentException e) {
       readFailures.add(
-          "The DataNodes and JournalNodes cannot be read from "
+          "The state of the DataNodes and JournalNodes cannot be read from "
               + webAddress
               + "/jmx ("
               + HdfsAccess.firstLine(e)

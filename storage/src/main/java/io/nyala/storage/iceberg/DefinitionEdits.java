@@ -60,7 +60,7 @@ public final class DefinitionEdits {
       Optional<String> afterColumn,
       Map<String, Set<String>> addedTagsByColumn) {}
 
-  /** Adds columns at the end. They are NULL in existing rows. */
+  /** Adds columns after the last column. The new columns are NULL in existing rows. */
   public void addColumns(List<Column> authorizedColumns, List<Column> added) {
     changeSchema(
         authorizedColumns,
@@ -147,7 +147,8 @@ public final class DefinitionEdits {
               + IcebergTypes.toSqlType(field.type()).hiveName()
               + " to "
               + IcebergTypes.toSqlType(type).hiveName()
-              + ". The only supported changes are INT to BIGINT, FLOAT to DOUBLE, and an increase of a"
+              + ". The only supported changes are INT to BIGINT, FLOAT to DOUBLE, and an increase"
+              + " of a"
               + " DECIMAL's precision");
     }
     update.updateColumn(field.name(), type.asPrimitiveType());

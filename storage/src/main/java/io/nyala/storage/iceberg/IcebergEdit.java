@@ -65,7 +65,7 @@ public final class IcebergEdit {
   }
 
   /**
-   * Like {@link #run(Consumer)}, but also changes metastore parameters.
+   * Works like {@link #run(Consumer)}, but also changes the table's parameters in the metastore.
    *
    * @param parameterEdit changes the table's parameters in the metastore together with the commit
    */

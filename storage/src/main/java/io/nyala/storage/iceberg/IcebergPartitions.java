@@ -25,7 +25,8 @@ public final class IcebergPartitions {
   /**
    * Returns the sorted names of the partitions that have data files, such as {@code
    * region=eu/time_day=2026-01-31}. Values are URL-encoded. Each name uses the partition spec that
-   * was current when the partition's files were written. Blocks on HDFS.
+   * was current when the partition's files were written. The call blocks while it reads the
+   * manifests from HDFS.
    */
   public static SortedSet<String> names(IcebergSnapshot state, HdfsAccess hdfs) {
     SortedSet<String> names = new TreeSet<>();

@@ -25,7 +25,8 @@ final class IcebergSchemas {
   private IcebergSchemas() {}
 
   /**
-   * Returns a schema with provisional field ids. Iceberg assigns the final ones.
+   * Returns a schema with provisional field ids. Iceberg assigns the final ids when it creates the
+   * table.
    *
    * @throws NyalaException NOT_SUPPORTED for a type that Iceberg does not have
    */

@@ -142,8 +142,8 @@ public final class IcebergSnapshot {
   }
 
   /**
-   * Returns false if any column or nested field of this snapshot's schema has since been renamed or
-   * dropped.
+   * Returns whether every column and nested field of this snapshot's schema still exists under the
+   * same name in the table's current schema.
    */
   public boolean hasCurrentColumnNames() {
     return schema.idToName().entrySet().stream()

@@ -173,7 +173,8 @@ public final class IcebergTables {
       if (read.properties().containsKey("encryption.key-id")) {
         throw IcebergErrors.unsupportedTableError(
             table.name(),
-            "it uses Iceberg's encryption, which is not supported. Use an HDFS encryption zone instead");
+            "it uses Iceberg's encryption, which is not supported. Use an HDFS encryption zone"
+                + " instead");
       }
       return IcebergSnapshot.of(key, read, version);
     } catch (IOException | RuntimeException e) {
@@ -348,8 +349,8 @@ public final class IcebergTables {
   }
 
   /**
-   * Clears the cached file lists and file attributes of all tables. Called for REFRESH and before a
-   * query is planned again.
+   * Clears the cached file lists and file attributes of all tables. The server calls this method
+   * for a REFRESH statement, and before it plans a query again.
    */
   public void invalidate() {
     scannedFilesCache.clear();

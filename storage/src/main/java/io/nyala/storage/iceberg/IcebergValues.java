@@ -46,7 +46,8 @@ public final class IcebergValues {
   }
 
   /**
-   * Converts a value that identifies a partition. Unlike {@link #toIcebergValue}, never rounds.
+   * Converts a value that identifies a partition. Unlike {@link #toIcebergValue}, this method never
+   * rounds the value.
    *
    * @throws NyalaException NOT_SUPPORTED for a timestamp that is more precise than the type allows
    */
@@ -56,7 +57,8 @@ public final class IcebergValues {
         && time.nanos() % 1_000 != 0) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "A timestamp with more than six digits of fractional seconds cannot be a partition value of an Iceberg table");
+          "A timestamp with more than six digits of fractional seconds cannot be a partition"
+              + " value of an Iceberg table");
     }
     if (type instanceof Types.DecimalType decimal && literal.value() instanceof BigDecimal number) {
       return number.setScale(decimal.scale());

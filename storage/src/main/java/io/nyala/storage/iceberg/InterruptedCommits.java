@@ -28,10 +28,10 @@ public final class InterruptedCommits {
   }
 
   /**
-   * Returns whether a commit took effect. A commit that has not taken effect is blocked for good.
-   * To block the commit, this method replaces the metadata file that the commit is based on with a
-   * copy, if that file is still the current one. The metastore then refuses the commit, however
-   * late the commit arrives.
+   * Returns whether a commit took effect. If the commit has not taken effect, this method makes
+   * sure that it never will (fencing). To block the commit, this method replaces the metadata file
+   * that the commit is based on with a copy, if that file is still the current one. The metastore
+   * then refuses the commit, however late the commit arrives.
    *
    * @param commit the stored description of the commit. Its {@code evidence} list holds, in this
    *     order, the new metadata file, the metadata file that the commit is based on, and the user

@@ -109,8 +109,8 @@ final class ManifestConditions extends PushedConditions<Expression> {
   }
 
   /**
-   * Converts a literal to Iceberg's representation. Returns null if it is not safe to skip files by
-   * this literal.
+   * Converts a literal to Iceberg's representation. Returns null if a comparison with this literal
+   * cannot safely be used to skip files.
    */
   private static @Nullable Object toIcebergValue(Type type, Object literal) {
     return switch (type.typeId()) {

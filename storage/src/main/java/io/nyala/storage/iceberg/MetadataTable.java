@@ -90,8 +90,8 @@ public final class MetadataTable {
   }
 
   /**
-   * Returns the rows as lines of text. Columns that the query does not read are left empty. Blocks
-   * on HDFS.
+   * Returns the rows as lines of text. Columns that the query does not read are left empty. The
+   * call blocks while it reads the metadata from HDFS.
    */
   public List<String> rowsAsText(ScanSpec query) {
     BitSet readColumns = new BitSet();

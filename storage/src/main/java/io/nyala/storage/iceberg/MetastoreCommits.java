@@ -27,9 +27,9 @@ import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.thrift.TException;
 
 /**
- * Stores the location of a table's new metadata file in the metastore. Follows the same protocol as
- * Iceberg's own Hive catalog (HiveTableOperations). Two safeguards keep concurrent writers from
- * undoing each other's commits:
+ * Commits to an Iceberg table by storing the location of the table's new metadata file in the
+ * metastore. The commit follows the same protocol as Iceberg's own Hive catalog
+ * (HiveTableOperations). Two safeguards keep concurrent writers from undoing each other's commits:
  *
  * <ul>
  *   <li>The writer holds an exclusive metastore lock on the table, unless the table has {@code

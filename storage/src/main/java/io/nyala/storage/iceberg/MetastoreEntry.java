@@ -38,8 +38,8 @@ public final class MetastoreEntry {
   static final String STORAGE_HANDLER = "org.apache.iceberg.mr.hive.HiveIcebergStorageHandler";
 
   /**
-   * The table parameter that says whether DROP TABLE deletes the files. Iceberg calls it
-   * gc.enabled.
+   * The table parameter that says whether DROP TABLE deletes the files. The corresponding Iceberg
+   * property is {@code gc.enabled}.
    */
   static final String PURGE_PARAMETER = "external.table.purge";
 
@@ -90,8 +90,8 @@ public final class MetastoreEntry {
   /**
    * Returns whether a parameter is kept only in the metastore. Its value is never taken from a
    * metadata file, even if that file has a property of the same name. Security tags are among these
-   * parameters. Otherwise a user who can write the metadata file could remove the table's security
-   * tags.
+   * parameters. If the tags were taken from the metadata file, a user who can write that file could
+   * remove the table's security tags.
    */
   static boolean isMetastoreOnly(String parameter) {
     return METASTORE_ONLY_PARAMETERS.contains(parameter.toLowerCase(Locale.ROOT))

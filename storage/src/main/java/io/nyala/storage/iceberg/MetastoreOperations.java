@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and replaces the metadata of one Iceberg table for Iceberg's library. A commit writes a new
- * metadata file and then stores the file's location in the metastore. One instance serves one
- * statement.
+ * Reads and replaces the metadata of one Iceberg table that is registered in the metastore.
+ * Iceberg's library calls these operations. A commit writes a new metadata file and then stores the
+ * file's location in the metastore. One instance serves one statement.
  */
 final class MetastoreOperations implements TableOperations {
   private static final Logger LOG = LoggerFactory.getLogger(MetastoreOperations.class);
@@ -240,7 +240,8 @@ final class MetastoreOperations implements TableOperations {
     latest.previousFiles().forEach(previous -> history.add(previous.file()));
     if (!history.contains(file) && !history.contains(base.metadataFileLocation())) {
       throw new IllegalStateException(
-          "Cannot determine whether the commit succeeded, because the table's metadata log lists neither the new metadata file nor the previous one");
+          "Cannot determine whether the commit succeeded, because the table's metadata log lists"
+              + " neither the new metadata file nor the previous one");
     }
     return history.contains(file);
   }

@@ -17,9 +17,9 @@ import org.apache.iceberg.types.Types.NestedField;
 /**
  * Builds the name mapping for a Hive table that is being converted to Iceberg. A name mapping
  * assigns Iceberg's field ids to the column names in files. The Hive table's files have no field
- * ids, and Hive finds their columns by position or by case-insensitive name. Iceberg finds columns
- * by the exact names in the mapping. The mapping therefore lists, for each field, every name that
- * the field has in any file, such as {@code _col0} in ORC files written by Hive.
+ * ids, and Hive finds the columns in these files by position or by case-insensitive name. Iceberg
+ * finds columns by the exact names in the mapping. The mapping therefore lists, for each field,
+ * every name that the field has in any file, such as {@code _col0} in ORC files written by Hive.
  */
 final class NameMappingBuilder {
   /**

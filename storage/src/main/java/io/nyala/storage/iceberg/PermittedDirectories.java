@@ -92,7 +92,7 @@ record PermittedDirectories(
             "The Iceberg table "
                 + table
                 + " names a file in a directory of an Iceberg REST catalog; the server's log has"
-                + " its path. Keep tables of the metastore out of that directory");
+                + " its path. Do not store tables of the metastore in that directory");
       }
     }
     for (String directory : directories) {
@@ -110,14 +110,16 @@ record PermittedDirectories(
    */
   private NyalaException fileNotPermittedError(String detail) {
     LOG.warn(
-        "Refused access to a file of the Iceberg table {}, because the file is not in a permitted directory: {}",
+        "Refused access to a file of the Iceberg table {}, because the file is not in a permitted"
+            + " directory: {}",
         table,
         detail);
     return new NyalaException(
         ErrorCode.ACCESS_DENIED,
         "The Iceberg table "
             + table
-            + " refers to a file outside of the table's directories; the server's log has the file's path. Move"
+            + " refers to a file outside of the table's directories; the server's log has the"
+            + " file's path. Move"
             + " the file, or ask an administrator to add its directory to "
             + StorageConfig.ICEBERG_DIRECTORIES_KEY_NAME);
   }

@@ -79,7 +79,7 @@ public final class SnapshotEdits {
     }
   }
 
-  /** Drops a branch or a tag. Its snapshots are kept until they expire. */
+  /** Drops a branch or a tag. The snapshots of that branch or tag are kept until they expire. */
   public void dropReference(String name, boolean isBranch, boolean ifExists) {
     edit.run(
         table -> {
@@ -107,7 +107,8 @@ public final class SnapshotEdits {
   }
 
   /**
-   * Makes the given snapshot the current one. It need not be an ancestor of the current snapshot.
+   * Makes the given snapshot the current one. The given snapshot need not be an ancestor of the
+   * current snapshot.
    */
   public void setCurrentSnapshot(TableVersion version) {
     edit.run(
@@ -116,8 +117,8 @@ public final class SnapshotEdits {
   }
 
   /**
-   * Moves a branch to the snapshot of the branch or tag {@code target}. That snapshot must descend
-   * from the branch's current snapshot.
+   * Advances {@code branch} to the snapshot to which the branch or tag {@code target} points. That
+   * snapshot must descend from the branch's current snapshot.
    */
   public void fastForward(String branch, String target) {
     edit.run(table -> table.manageSnapshots().fastForwardBranch(branch, target).commit());

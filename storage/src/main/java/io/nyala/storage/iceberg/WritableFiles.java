@@ -73,8 +73,9 @@ public final class WritableFiles implements FileIO {
 
   /**
    * Returns the provider of locations for new data files. The provider gets only two table
-   * properties: the data directory and the switch for the object store layout. Other properties
-   * could make the provider load an arbitrary class or write outside of the table's location.
+   * properties: the data directory and the switch for the object store layout. Other properties are
+   * withheld, because they could make the provider load an arbitrary class or write outside of the
+   * table's location.
    *
    * @param metadata null for a new table
    */

@@ -39,7 +39,7 @@ final class DatabaseLogins {
             .filter(plain -> !plain.isEmpty())
             .orElseGet(() -> storedPassword(table));
     if (password.isEmpty()) {
-      throw table.invalidProperty(JdbcProperties.PASSWORD_ALIAS, "names an empty password");
+      throw table.invalidProperty(JdbcProperties.PASSWORD_ALIAS, "refers to an empty password");
     }
     return new DatabaseLogin(new JdbcProperties(table).url(), user, password);
   }

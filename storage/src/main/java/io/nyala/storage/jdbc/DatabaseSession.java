@@ -152,8 +152,9 @@ final class DatabaseSession implements AutoCloseable {
   }
 
   /**
-   * Converts a driver's exception. Keeps only the first line of the message, because the other
-   * lines may quote rows. For the same reason, the driver's exception is not kept as the cause.
+   * Converts a driver's exception into the error for the client. The error keeps only the first
+   * line of the message, because the other lines may quote rows. For the same reason, the driver's
+   * exception is not kept as the cause.
    */
   private NyalaException toClientError(String action, SQLException e) {
     SQLException first =
@@ -163,7 +164,7 @@ final class DatabaseSession implements AutoCloseable {
     String reason = String.valueOf(first.getMessage()).lines().findFirst().orElse("");
 
     if (reason.contains("requireAuth")) {
-      reason = "the server must ask for a password. Set scram-sha-256 in its pg_hba.conf";
+      reason = "the database server must ask for a password. Set scram-sha-256 in its pg_hba.conf";
     } else if (reason.contains("maxResultBuffer")) {
       reason = "the rows are too large for one fetch. Lower " + JdbcProperties.FETCH_SIZE;
     }

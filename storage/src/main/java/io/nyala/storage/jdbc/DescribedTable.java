@@ -26,7 +26,8 @@ import java.util.Optional;
  * @param name the table's name in the remote database; empty if the table is defined by a query
  * @param source the text for the FROM clause, and the remote column that matches each declared
  *     column. If {@code table} declares no columns, all remote columns are listed
- * @param textRules which string comparisons of the remote database are known to compare bytes
+ * @param textRules tells which string comparisons of the remote database are known to compare
+ *     bytes, and not to use a collation
  */
 record DescribedTable(
     RemoteTable table,

@@ -86,11 +86,15 @@ public record JdbcProperties(RemoteTable table) {
     String query =
         table
             .property(QUERY)
-            .orElseThrow(() -> table.invalidProperty(TABLE, "is missing. Set it or " + QUERY));
+            .orElseThrow(
+                () ->
+                    table.invalidProperty(
+                        TABLE, "is missing. Set either this property or " + QUERY));
     String statement = query.endsWith(";") ? query.substring(0, query.length() - 1) : query;
     if (statement.contains(";")) {
       throw table.invalidProperty(
-          QUERY, "must be one query without a semicolon. Write a semicolon in a text as chr(59)");
+          QUERY,
+          "must be one query without a semicolon. Write a semicolon inside a string as chr(59)");
     }
     return Optional.of(statement);
   }
@@ -111,7 +115,10 @@ public record JdbcProperties(RemoteTable table) {
     return Integer.parseInt(text);
   }
 
-  /** Returns the position of the column by which reads are split. */
+  /**
+   * Returns the position of the column whose value ranges divide a read into splits; empty if the
+   * table names no such column.
+   */
   Optional<Integer> splitColumn() {
     List<String> names = table.columns().stream().map(Column::name).toList();
     Optional<Integer> position =

@@ -35,7 +35,7 @@ public final class JdbcTranslator implements PushedQueryTranslator {
    * Creates a translator for one statement.
    *
    * @param tableAuthorizer checks that a table may be used and its servers are allowed, and returns
-   *     its handler. Called before the table's database is contacted
+   *     its handler. The translator calls it before contacting the table's database
    */
   public JdbcTranslator(Function<RemoteTable, RemoteHandler> tableAuthorizer) {
     this.tableAuthorizer = tableAuthorizer;

@@ -81,7 +81,8 @@ record QualifiedTable(List<String> qualifiers, String name) {
     if (end < text.length() || parts.size() > 3) {
       throw table.invalidProperty(
           key,
-          "must be a name such as orders, sales.orders or \"Order Items\". Put a query into "
+          "must be a name such as orders, sales.orders or \"Order Items\". To use a query"
+              + " instead, set "
               + JdbcProperties.QUERY);
     }
     return parts;

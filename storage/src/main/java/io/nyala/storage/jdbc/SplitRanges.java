@@ -25,9 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Divides a read into ranges of {@code hive.sql.partitionColumn}. The lower and upper bounds affect
- * only how evenly the rows are divided. Rows outside the bounds are read too. Dates and times are
- * handled as seconds since 1970.
+ * Divides the read of a JDBC table into value ranges of the column that {@code
+ * hive.sql.partitionColumn} names, so that the ranges can be read in parallel. The lower and upper
+ * bounds affect only how evenly the rows are divided. Rows outside the bounds are read too. Dates
+ * and times are handled as seconds since 1970.
  */
 final class SplitRanges {
   private static final Set<Kind> NUMERIC_KINDS =

@@ -223,7 +223,7 @@ final class StagedInsert implements RemoteTransaction {
       }
       throw new SQLException(
           "the database did not confirm the commit, so the table has received either all "
-              + "rows or none. Check which before you run the statement again",
+              + "rows or none. Check the table before you run the statement again",
           e.getSQLState(),
           e);
     }

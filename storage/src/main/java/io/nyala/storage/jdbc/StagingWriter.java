@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * committed, so that a stalled writer holds no lock that would keep the table from being dropped.
  */
 final class StagingWriter implements RemoteWriter {
+  /** Describes the target table, the staging table and the kinds of their columns. */
   private final RemoteWork work;
+
   private final List<Column> columns;
   private final List<Kind> columnKinds;
   private final long writerNumber;

@@ -45,8 +45,8 @@ final class ValueReaders {
   private ValueReaders() {}
 
   /**
-   * Returns the type in which a column is read. The caller then casts the value to the declared
-   * type, by Hive's rules.
+   * Returns the Hive type in which a column of the remote database is read. The caller then casts
+   * the value to the declared type, by Hive's rules.
    */
   static DataType typeToRead(DatabaseColumn real, DataType declared) {
     boolean isText =

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An INSERT whose records become visible all at once or not at all. The executors stage the records
- * in files, and the coordinator sends them in one Kafka transaction. A transaction belongs to one
- * producer, so tasks that sent their own records could not commit together.
+ * in files, and the coordinator sends them in one Kafka transaction. The tasks cannot send the
+ * records themselves, because a Kafka transaction belongs to a single producer.
  */
 final class ExactlyOnceInsert implements RemoteTransaction {
   /**
@@ -39,7 +39,8 @@ final class ExactlyOnceInsert implements RemoteTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(ExactlyOnceInsert.class);
 
   /**
-   * A staging directory above this age is deleted, because its coordinator is assumed to have died.
+   * A staging directory that is older than this is deleted, because its coordinator is assumed to
+   * have died.
    */
   private static final Duration MAX_DIRECTORY_AGE = Duration.ofDays(2);
 

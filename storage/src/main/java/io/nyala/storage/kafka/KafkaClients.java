@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates Kafka's clients. Settings come from four sources, listed from lowest to highest
- * precedence: defaults, the administrator's client settings file, the table's properties, and fixed
- * settings that Nyala needs for correctness. Thread-safe.
+ * Creates the Kafka consumers, producers and admin clients for tables. Settings come from four
+ * sources, listed from lowest to highest precedence: defaults, the administrator's client settings
+ * file, the table's properties, and fixed settings that Nyala needs for correctness. Thread-safe.
  */
 final class KafkaClients implements AutoCloseable {
   /** The size of a producer's buffer. */
@@ -64,7 +64,8 @@ final class KafkaClients implements AutoCloseable {
    * @param isolationLevel {@code read_committed} or {@code read_uncommitted}
    */
   KafkaConsumer<byte[], byte[]> consumer(KafkaTable table, String isolationLevel, int maxRecords) {
-    // A scan asks only for records that exist. A long wait would just delay closing the consumer.
+    // fetch.max.wait.ms is short, because a scan reads only records that already exist. A fetch
+    // that waits for new records would only delay closing the consumer.
     Map<String, Object> settings =
         settings(table, Map.of("fetch.max.wait.ms", 10, "receive.buffer.bytes", -1));
     settings.putAll(TableClientSettings.of(table, TableClientSettings.CONSUMER));
@@ -180,7 +181,7 @@ final class KafkaClients implements AutoCloseable {
             .definition()
             .invalidProperty(
                 KafkaTable.SERVERS,
-                "names servers of different clusters. List the servers of one cluster");
+                "names servers of different clusters. List only the servers of one cluster");
       }
     }
     return Optional.empty();

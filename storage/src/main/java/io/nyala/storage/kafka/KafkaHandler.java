@@ -77,7 +77,7 @@ public final class KafkaHandler implements RemoteHandler {
   }
 
   /**
-   * Returns the servers and the topic URLs that must be authorized before the table is used.
+   * Returns the servers and the topic URLs that must pass authorization before the table is used.
    *
    * <p>If the table uses a schema registry, the registry must be on the administrator's list of
    * allowed servers. The user needs a privilege only on the topic, not on the registry. That is
@@ -111,7 +111,8 @@ public final class KafkaHandler implements RemoteHandler {
     properties.putAll(declared.properties());
     Optional<SchemaRegistry> registry = SchemaRegistry.of(table, clients, registrySchemas);
     if (new ValueFormat(table, registry).isAvro() && registry.isPresent()) {
-      // Hive does not use the schema registry. These properties let Hive read the table too.
+      // Hive does not use the schema registry. The following properties give Hive the header format
+      // and the schema, so that Hive can read the table too.
       properties.putIfAbsent(ValueFormat.AVRO_TYPE, "confluent");
       if (declared.columns().isEmpty() && KafkaColumns.avroSchema(properties).isEmpty()) {
         properties.put(

@@ -127,7 +127,10 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
     return Integer.parseInt(text);
   }
 
-  /** Converts a failure of Kafka's client. {@code action} is a verb, such as "read". */
+  /**
+   * Converts a failure of the Kafka client library to an error for the SQL client. {@code action}
+   * is a verb, such as "read".
+   */
   NyalaException toClientError(String action, Throwable thrown) {
     if (thrown instanceof NyalaException known) {
       return known;
@@ -152,7 +155,8 @@ record KafkaTable(RemoteTable definition, String topic, List<String> servers) {
     if (cause instanceof TimeoutException) {
       return "no answer from "
           + String.join(", ", servers)
-          + " in time. Check that the brokers run, that the topic exists, and that the cluster's client.file has the right security.protocol";
+          + " in time. Check that the brokers run, that the topic exists, and that the cluster's"
+          + " client.file has the right security.protocol";
     }
     if (cause instanceof AuthenticationException || cause instanceof AuthorizationException) {
       return "the login or the request was refused ("

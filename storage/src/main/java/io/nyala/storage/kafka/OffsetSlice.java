@@ -3,7 +3,7 @@ package io.nyala.storage.kafka;
 import java.util.Map;
 
 /**
- * The offsets of one partition that one reader reads.
+ * The range of offsets that one reader reads from one Kafka partition.
  *
  * @param end the offset after the last one to read
  * @param mustBeComplete whether the reader fails if retention has removed some of the records

@@ -34,8 +34,8 @@ final class PartitionReader implements FileReader {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /**
-   * The estimated memory of a consumer, which holds one fetched response, and one more that it has
-   * requested ahead.
+   * The estimated memory of a consumer, which holds the current fetch response and one prefetched
+   * response.
    */
   private static final long CONSUMER_BYTES = 2 << 20;
 
@@ -78,7 +78,7 @@ final class PartitionReader implements FileReader {
             + table.topic()
             + " has lost the records from offset "
             + offset
-            + " before they were read. Raise the topic's retention, or read it more often");
+            + " before they were read. Raise the topic's retention, or read the topic more often");
   }
 
   @Override

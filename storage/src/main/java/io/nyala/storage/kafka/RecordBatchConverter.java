@@ -23,9 +23,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts Kafka's records to batches with the output columns of a scan. Values are decoded only if
- * the scan reads one of their columns. Records without a value (tombstones) have NULL in these
- * columns, and form a batch of their own. Used by one thread at a time.
+ * Converts Kafka's records to batches with the output columns of a scan. The record values are
+ * decoded only if the scan reads a column that is stored in them. Records without a value
+ * (tombstones) have NULL in these columns, and form a batch of their own. Used by one thread at a
+ * time.
  */
 final class RecordBatchConverter {
   /**
@@ -55,7 +56,7 @@ final class RecordBatchConverter {
                 new ScanSpec(stored, read, List.of(), Map.of(), Optional.empty()), context);
   }
 
-  /** Adds the batches for some records of one partition. */
+  /** Converts records of one partition, and adds the resulting batches to {@code batches}. */
   void convert(List<ConsumerRecord<byte[], byte[]>> records, Collection<VectorBatch> batches) {
     List<ConsumerRecord<byte[], byte[]>> withValue = new ArrayList<>(records.size());
     List<ConsumerRecord<byte[], byte[]>> withoutValue = new ArrayList<>();

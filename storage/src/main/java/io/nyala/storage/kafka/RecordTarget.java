@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives the records that an INSERT produces. Used by one thread at a time. */
 interface RecordTarget {
-  /** Passed as the partition or the timestamp of a record, so that Kafka chooses that value. */
+  /** The partition or timestamp to pass for a record if Kafka should choose that value. */
   int UNSPECIFIED = -1;
 
   void send(int partition, long timestamp, byte @Nullable [] key, byte[] value) throws IOException;

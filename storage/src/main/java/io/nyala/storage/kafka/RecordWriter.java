@@ -50,7 +50,8 @@ final class RecordWriter implements RemoteWriter {
       long timestamp = numberAt(timestamps, row);
       if (partition < RecordTarget.UNSPECIFIED || timestamp < RecordTarget.UNSPECIFIED) {
         throw invalidRowError(
-            "__partition and __timestamp must not be negative. Use -1 or NULL to leave the choice to Kafka");
+            "__partition and __timestamp must not be negative. Use -1 or NULL to let Kafka choose"
+                + " the value");
       }
       target.send((int) partition, timestamp, bytesAt(keys, row), encoder.encode(values, row));
     }

@@ -64,7 +64,10 @@ final class SchemaRegistry {
     this.schemaCache = schemaCache;
   }
 
-  /** Returns the registry that a table names. */
+  /**
+   * Returns a client for the registry in the table's properties; empty if the table names no
+   * registry.
+   */
   static Optional<SchemaRegistry> of(
       KafkaTable table, KafkaClients clients, Map<String, Schema> schemaCache) {
     return parseUrl(table.definition())
@@ -94,7 +97,7 @@ final class SchemaRegistry {
     Optional<Matcher> parts = table.property(URL_KEY).map(URL::matcher);
     if (parts.isPresent() && !parts.get().matches()) {
       throw table.invalidProperty(
-          URL_KEY, "must be one http or https URL without user, password and query");
+          URL_KEY, "must be one http or https URL without a user, password or query string");
     }
     return parts;
   }
@@ -138,7 +141,8 @@ final class SchemaRegistry {
             + new String(JsonStringEncoder.getInstance().quoteAsString(schema.toString()))
             + "\"}";
     String subject = "/subjects/" + topic + "-value";
-    // The first request only looks the schema up, which needs no right to change the subject.
+    // The first request only looks the schema up, so it works without write permission on the
+    // subject.
     String id =
         call(subject, body)
             .or(() -> call(subject + "/versions", body))

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the records of one task in a file until the coordinator sends them. Each record consists
- * of partition, timestamp, key and value. The file lives only as long as its INSERT.
+ * of partition, timestamp, key and value. The file is deleted when its INSERT ends.
  */
 final class StagedRecords implements RecordTarget {
   private static final Logger LOG = LoggerFactory.getLogger(StagedRecords.class);
@@ -68,7 +68,7 @@ final class StagedRecords implements RecordTarget {
     return Long.parseLong(report.details().get("bytes"));
   }
 
-  /** Sends the records of the file that a task has reported. */
+  /** Reads the file that a task's report names, and sends its records to {@code target}. */
   static void replay(
       FileSystem fileSystem, Path directory, RemoteReport report, RecordTarget target)
       throws IOException {

@@ -43,9 +43,9 @@ final class TableClientSettings {
   private TableClientSettings() {}
 
   /**
-   * Returns the allowed settings with the given prefix, without the prefix. Ignores the other
-   * settings, so that a table which Hive created with its own security settings is read with the
-   * administrator's settings instead.
+   * Returns the allowed settings whose table property starts with {@code prefix}. The keys of the
+   * result omit the prefix. Ignores the other settings, so that a table which Hive created with its
+   * own security settings is read with the administrator's settings instead.
    */
   static Map<String, Object> of(KafkaTable table, String prefix) {
     Map<String, Object> settings = new HashMap<>();

@@ -40,7 +40,8 @@ final class TopicProducer implements RecordTarget {
                 + table.definition().name()
                 + ": __partition must be less than "
                 + partitionCount
-                + ", the number of partitions of the topic. Use NULL to leave the choice to Kafka");
+                + ", the number of partitions of the topic. Use NULL to let Kafka choose the"
+                + " partition");
       }
       var unused =
           producer.send(

@@ -24,7 +24,8 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks the brokers for the offsets of one topic, and divides scans into parts. Used by one thread.
+ * Asks the brokers for the offsets of one topic, and divides scans into parts, each of which is a
+ * range of offsets for one reader. Used by one thread.
  */
 final class TopicScans implements AutoCloseable {
   /** A partition with more offsets than this is read in several parts. */

@@ -25,7 +25,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.apache.avro.Schema;
 
-/** The format of the values of a Kafka table: JSON, CSV, delimited text or Avro. */
+/**
+ * The format of the record values in the topic of a Kafka table: JSON, CSV, delimited text or Avro.
+ */
 final class ValueFormat {
 
   /** The table property that says which header precedes the Avro data in each record value. */
@@ -92,7 +94,10 @@ final class ValueFormat {
     return storage.kind() == StorageFormat.Kind.AVRO;
   }
 
-  /** Checks the format's properties, and that it can hold the table's columns. */
+  /**
+   * Checks that the format's properties are valid, and that the format supports the types of the
+   * table's columns.
+   */
   void validate() {
     TextFiles.requireReadable(storage);
     for (Column column : table.valueColumns()) {
@@ -189,7 +194,8 @@ final class ValueFormat {
                     .definition()
                     .invalidProperty(
                         AVRO_TYPE,
-                        "requires a header in each record value, which Nyala can write only with a schema registry. Set "
+                        "requires a header in each record value, which Nyala can write only with"
+                            + " a schema registry. Set "
                             + SchemaRegistry.URL_KEY));
     return ByteBuffer.allocate(CONFLUENT_HEADER_BYTES)
         .put((byte) 0)

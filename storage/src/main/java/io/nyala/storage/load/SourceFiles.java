@@ -61,7 +61,7 @@ public final class SourceFiles {
    * @param files the files that match the pattern, and the files directly inside each directory
    *     that matches it; ordered by path
    * @param hasSubdirectories whether a matched directory contains directories
-   * @param ownedByUser whether the requesting user owns all files; always true without
+   * @param ownedByUser whether the user who runs the statement owns all files; always true without
    *     impersonation
    */
   public record SourceListing(
@@ -151,7 +151,8 @@ public final class SourceFiles {
   /** Copies files into a directory under their names, and returns the paths of the copies. */
   public List<String> copyInto(
       String directory, List<SourceFile> files, CancellationToken cancellation) {
-    // A copy can take long, so it must not occupy the threads that list files for all queries.
+    // A copy can take long, so the copies get their own threads instead of the shared threads that
+    // list files for all queries.
     ExecutorService threads =
         Executors.newCachedThreadPool(DaemonThreads.namedFactory("upload-copy"));
     try {

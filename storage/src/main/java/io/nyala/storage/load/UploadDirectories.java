@@ -15,8 +15,8 @@ import org.apache.hadoop.fs.Path;
 /**
  * Provides the private staging directories for data that clients upload. The data stays there until
  * a statement has loaded it into a table. {@link TemporaryDirectories} explains who owns the
- * directories, and how those of a dead coordinator are removed. One instance for each coordinator;
- * thread-safe; blocks on the NameNode.
+ * directories, and how the directories of a dead coordinator are removed. One instance for each
+ * coordinator; thread-safe; blocks on the NameNode.
  */
 public final class UploadDirectories {
   private final HdfsAccess hdfs;
@@ -34,7 +34,7 @@ public final class UploadDirectories {
   /**
    * Creates the instance for one coordinator.
    *
-   * @param commitDirectory the server's own directory, which all coordinators share
+   * @param commitDirectory Nyala's internal directory, which all coordinators share
    * @param coordinator name of this coordinator, which stays the same after a restart
    */
   public UploadDirectories(
@@ -59,7 +59,8 @@ public final class UploadDirectories {
   }
 
   /**
-   * Creates the empty directory for a LOAD DATA LOCAL. The caller must close it.
+   * Creates an empty directory for a LOAD DATA LOCAL, and counts the upload as running until the
+   * caller closes the directory.
    *
    * @throws NyalaException QUEUE_FULL if too many uploads are running
    */
@@ -106,8 +107,8 @@ public final class UploadDirectories {
   }
 
   /**
-   * Removes the directories whose removal failed earlier, and those of dead coordinators. Called at
-   * startup and then periodically.
+   * Removes the directories whose removal failed earlier, and the directories of dead coordinators.
+   * Called at startup and then periodically.
    */
   public void removeUnused() {
     cleanUpLock.writeLock().lock();

@@ -63,9 +63,10 @@ public final class UploadDirectory implements AutoCloseable {
   /**
    * Ends the current file and begins the next one.
    *
-   * @param clientName the file's name on the client; may be any text. The stored file's name ends
-   *     with it, with special characters replaced. The name is kept because its extension
-   *     identifies the compression, and because error messages show it
+   * @param clientName the file's name on the client; may be any text. The name of the stored file
+   *     ends with the client's name, in which special characters are replaced. The client's name is
+   *     kept because its extension identifies the compression, and because error messages show the
+   *     name
    * @throws NyalaException STATEMENT_TOO_LARGE if there are too many files
    */
   public void beginFile(String clientName) {
@@ -91,7 +92,7 @@ public final class UploadDirectory implements AutoCloseable {
   public void write(byte[] bytes, int offset, int length) {
     if (openFile == null) {
       throw new NyalaException(
-          ErrorCode.PROTOCOL_ERROR, "The client sent bytes before it began a file");
+          ErrorCode.PROTOCOL_ERROR, "The client sent bytes before it started the upload of a file");
     }
     if (length > maxBytes - totalBytes) {
       throw limitExceededError(maxBytes + " bytes", UploadConfig.MAX_BYTES.name());

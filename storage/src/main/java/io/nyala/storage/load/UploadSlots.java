@@ -22,9 +22,9 @@ public final class UploadSlots {
   }
 
   /**
-   * Counts an upload until {@link #release} is called. Does not wait.
+   * Counts an upload as running until {@link #release} is called. Does not wait.
    *
-   * @throws NyalaException QUEUE_FULL
+   * @throws NyalaException QUEUE_FULL if a limit is reached
    */
   public synchronized void acquire(String user) {
     if (uploadsByUser.getOrDefault(user, 0) >= perUserLimit.uploads()) {

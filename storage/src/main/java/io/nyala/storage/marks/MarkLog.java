@@ -19,8 +19,8 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Stores the marks of tables. Marks are key-value pairs, such as Kafka offsets, that change
- * atomically with a table's rows. They are stored below the server's own commit directory, which
- * users cannot access.
+ * atomically with a table's rows. The marks are stored below Nyala's internal commit directory,
+ * which users cannot access.
  *
  * <p>Each table has a directory with numbered files, and the highest number is the current {@link
  * MarkVersion}. HDFS refuses a rename to an existing name, so only one writer can add the next
@@ -59,7 +59,7 @@ public final class MarkLog {
         // Another writer may have added a version and deleted this one.
         long latest = highestNumber(list(tableKey));
         if (latest == number) {
-          throw HdfsAccess.storageError("read the marks in", file, e);
+          throw HdfsAccess.storageError("read the write marks in", file, e);
         }
         number = latest;
       }
@@ -100,10 +100,10 @@ public final class MarkLog {
         hdfs.delete(path(tableKey, name));
       }
     }
-    // A successful rename does not prove that this writer won: other writers may have used this
-    // number, and the file may have been
-    // deleted while this writer was paused.
-    // A higher version exists in that case, because the highest version is never deleted.
+    // A successful rename does not prove that this writer won: while this writer was paused,
+    // another writer may have added a version with this number, and a later writer may have deleted
+    // that version. A higher version exists in that case, because the highest version is never
+    // deleted.
     return isRenamed && highest == next.number();
   }
 
@@ -120,7 +120,7 @@ public final class MarkLog {
       out.write(version.encode());
       out.hsync();
     } catch (IOException e) {
-      throw HdfsAccess.storageError("write the marks to", file, e);
+      throw HdfsAccess.storageError("store the write marks in", file, e);
     }
   }
 
@@ -154,7 +154,7 @@ public final class MarkLog {
     } catch (FileNotFoundException e) {
       return List.of();
     } catch (IOException e) {
-      throw HdfsAccess.storageError("list the marks in", directory, e);
+      throw HdfsAccess.storageError("list the write marks in", directory, e);
     }
   }
 

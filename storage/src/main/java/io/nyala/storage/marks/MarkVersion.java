@@ -25,7 +25,7 @@ import java.util.zip.CRC32;
 public record MarkVersion(long number, Map<String, String> marks, Optional<Claim> claim) {
   static final MarkVersion INITIAL = new MarkVersion(0, Map.of(), Optional.empty());
 
-  /** The magic number of format NYM1. */
+  /** The first four bytes of a version file: "NYM1" in ASCII. */
   private static final int MAGIC = 0x4e594d31;
 
   private static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -48,7 +48,7 @@ public record MarkVersion(long number, Map<String, String> marks, Optional<Claim
   /**
    * The pending marks of a write, which take effect if and only if the write is committed.
    *
-   * @param id a random text that no other claim has
+   * @param id a random string that is unique to this claim
    * @param marks all marks of the table after the write
    */
   public record Claim(String id, Writer writer, Map<String, String> marks) {

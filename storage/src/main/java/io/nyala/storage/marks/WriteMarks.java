@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The changes of marks that one write commits together with its rows. Marks are key-value pairs of
- * a table that record progress, such as the Kafka offsets that were loaded. Each change is a
- * compare-and-set, so a repeated write fails instead of adding its rows twice.
+ * The changes to a table's marks that one write commits together with its rows. Marks are key-value
+ * pairs of a table that record progress, such as the Kafka offsets that were loaded. Each change is
+ * a compare-and-set, so a repeated write fails instead of adding its rows twice.
  */
 public record WriteMarks(List<Change> changes) {
   public static final WriteMarks NONE = new WriteMarks(List.of());
@@ -23,7 +23,7 @@ public record WriteMarks(List<Change> changes) {
   public static final int MAX_BYTES_PER_TABLE = 1 << 20;
 
   /**
-   * Compares and sets one mark.
+   * A compare-and-set of one mark.
    *
    * @param expected the value that the mark must have at the commit; empty if it must not exist
    * @param value the new value; empty to remove the mark
@@ -72,7 +72,7 @@ public record WriteMarks(List<Change> changes) {
             "Nothing was written to "
                 + table
                 + ", because another statement has done the same work first; run the statement"
-                + " again to continue after that statement");
+                + " again to continue where the other statement ended");
       }
       change
           .value()

@@ -28,8 +28,8 @@ interface FileConcatenator {
   }
 
   /**
-   * Returns the columns in the file's own schema if {@link #concatenate} decodes and re-encodes
-   * values. The caller must then verify that each of these columns has the same values in the
+   * If {@link #concatenate} decodes and re-encodes values, returns the columns of the file's own
+   * schema. The caller must then verify that each of these columns has the same values in the
    * output as in the inputs. Returns empty if {@link #concatenate} only copies bytes.
    */
   default Optional<List<Column>> reencodedColumns(DataFile input) throws IOException {

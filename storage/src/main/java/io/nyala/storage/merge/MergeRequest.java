@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 /**
  * A statement's request to merge small files of a table.
  *
- * @param hdfsUser the user who reads and writes the files; empty for the service's own user
+ * @param hdfsUser the user who reads and writes the files; empty for the user that Nyala itself
+ *     runs as
  * @param fileFilter selects the files that may be merged
  * @param minFiles the minimum number of compatible files that a partition needs for a merge; at
  *     least 2

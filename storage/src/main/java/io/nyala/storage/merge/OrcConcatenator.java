@@ -57,8 +57,8 @@ final class OrcConcatenator implements FileConcatenator {
   }
 
   /**
-   * Returns what must be equal in files that are concatenated: schema, calendar, codec and user
-   * metadata. Returns empty if the file cannot be re-encoded safely.
+   * Returns the properties that must be equal in files that are concatenated: schema, calendar,
+   * codec and user metadata. Returns empty if the file cannot be re-encoded safely.
    */
   @Override
   public Optional<List<Object>> compatibilityKey(DataFile file) throws IOException {

@@ -27,8 +27,8 @@ import org.apache.parquet.format.Util;
 /**
  * Concatenates Parquet files by copying their row groups, indexes and Bloom filters as bytes. The
  * new footer lists all row groups at their new offsets. The footer keeps the name of the program
- * that wrote the inputs. Readers use that name to decide which statistics and time zone rules
- * apply. The footer's offset fields are defined in {@code parquet.thrift}, in the Parquet
+ * that wrote the inputs. Parquet readers use that name to decide which statistics and time zone
+ * rules apply. The footer's offset fields are defined in {@code parquet.thrift}, in the Parquet
  * specification.
  */
 final class ParquetConcatenator implements FileConcatenator {

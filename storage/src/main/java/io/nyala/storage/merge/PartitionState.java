@@ -28,8 +28,8 @@ record PartitionState(TableSnapshot table, PartitionSnapshot partition, List<Dat
   }
 
   /**
-   * Returns the settings that a merge relies on. The settings must not change until the merge
-   * commits.
+   * Returns the table and partition settings that a merge relies on. The settings must not change
+   * until the merge commits.
    */
   List<Object> settingsUsedByMerge() {
     return List.of(

@@ -33,9 +33,10 @@ final class SharedDirectories {
   }
 
   /**
-   * Returns the names that a merge must lock in addition to its own table. These are the tables
-   * with an overlapping directory, and a pseudo table name for the partition's directory. The
-   * directory itself is locked too, because any other table may have a partition in that directory.
+   * Returns the names that a merge must lock in addition to its own table. These are the names of
+   * the tables with an overlapping directory, and a made-up table name that stands for the
+   * partition's directory. The directory itself is locked too, because any other table may have a
+   * partition in that directory.
    *
    * @throws NyalaException NOT_SUPPORTED if a merge would change the rows of another table
    */
@@ -60,7 +61,7 @@ final class SharedDirectories {
             "The files of "
                 + table.name()
                 + " cannot be merged, because another table shares the directory, and the merge"
-                + " could change the rows of that table. Run the merge on that table instead");
+                + " could change the rows of that table. Run the merge on the other table instead");
       }
     }
     locks.add(DirectoryTarget.pseudoTableName(directory));

@@ -149,7 +149,8 @@ public final class SmallFileMerger {
             ErrorCode.NOT_SUPPORTED,
             "The files of "
                 + table.name()
-                + " cannot be merged, because another program keeps a list of these files in the directory "
+                + " cannot be merged, because another program keeps a list of these files in the"
+                + " directory "
                 + name
                 + ". Use that program to merge the files");
       }
@@ -176,8 +177,8 @@ public final class SmallFileMerger {
   }
 
   /**
-   * Takes groups from the queue, and replaces each by a merged file, all in one commit. Returns the
-   * number of files removed minus the number added.
+   * Takes groups of files from the queue, and replaces each group by one merged file, all in one
+   * commit. Returns the number of files removed minus the number added.
    */
   private int runRound(
       MergeRequest request,

@@ -65,8 +65,8 @@ final class TextConcatenator implements FileConcatenator {
   }
 
   /**
-   * Returns what must be equal in files that are concatenated: the codec's extension and the
-   * digests of the header lines. Returns empty if the file must not be concatenated.
+   * Returns the properties that must be equal in files that are concatenated: the codec's extension
+   * and the digests of the header lines. Returns empty if the file must not be concatenated.
    */
   @Override
   public Optional<List<Object>> compatibilityKey(DataFile file) throws IOException {

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A coordinator has left ZooKeeper and has stopped sending heartbeats to the metastore. A
  *       coordinator that has lost its ZooKeeper session but still sends heartbeats keeps its locks.
- *   <li>A metastore call of this coordinator was cut off. The coordinator therefore never learned
- *       the id of a lock or transaction, or could not release the lock or transaction.
+ *   <li>A metastore call of this coordinator was cut off before its reply arrived. The coordinator
+ *       therefore never learned the id of a lock or transaction, or could not release the lock or
+ *       transaction.
  * </ul>
  *
  * <p>The owner of a lock or transaction is the coordinator that has requested it. A sweep is one
@@ -42,8 +43,8 @@ public final class AbandonedLocks {
 
   /**
    * The number of sweeps without a heartbeat after which this process aborts a transaction of its
-   * own. The number is higher than for locks. For a lock, this process can also check its list of
-   * held locks, but for a transaction it relies on the missing heartbeats alone.
+   * own. The number is higher than for locks, because missing heartbeats are the only evidence that
+   * a transaction is abandoned. For a lock, this process can also check its list of held locks.
    */
   private static final int MAX_SWEEPS_FOR_OWN_TRANSACTION = 15;
 
@@ -72,10 +73,10 @@ public final class AbandonedLocks {
 
   /**
    * The coordinators that have left ZooKeeper and hold no lock or transaction any more. Sweeps stop
-   * watching these coordinators, to protect a downgrade. An older version of Nyala may later start
-   * under the same name (host and port). That version never registers in ZooKeeper, so the name
-   * would still count as departed. It also sends heartbeats rarely, so a sweep would release its
-   * locks while they are in use.
+   * watching these coordinators, so that a downgrade is safe. An older version of Nyala may later
+   * start under the same name (host and port). That version never registers in ZooKeeper, so the
+   * name would still count as a coordinator that has left. That version also sends heartbeats
+   * rarely, so a sweep would release its locks while they are in use.
    */
   private final Set<String> cleanedUpOwners = new HashSet<>();
 
@@ -190,7 +191,7 @@ public final class AbandonedLocks {
 
   /**
    * Releases the locks of a statement at once, and aborts the transactions that hold them. The
-   * caller must have made sure that the statement can change nothing any more.
+   * caller must have made sure that the statement cannot make further changes.
    *
    * @param queryId the id of the statement. A statement may run several queries, and this id is the
    *     common prefix of their ids

@@ -19,7 +19,8 @@ import org.apache.hadoop.hive.metastore.api.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table as it was loaded at one moment. Its partitions are loaded when they are first requested.
+ * A cache entry with the metadata of one table, as it was loaded from the metastore at one moment.
+ * Its partitions are loaded when they are first requested.
  */
 public final class CachedTable {
   /** Maximum number of results of {@link #statistics} that are cached for each table. */
@@ -38,8 +39,8 @@ public final class CachedTable {
   private volatile @Nullable VisibleWrites lastVisibleWrites;
 
   /**
-   * The last list of committed writes, in serialized form, whose partitions were all found among
-   * the loaded partitions. Used only for transactional tables.
+   * For a transactional table, the serialized list of committed writes for which {@link
+   * #includesPartitionsOfWrites} last returned true.
    */
   private String writeListAtLastPartitionCheck = "";
 
@@ -80,8 +81,8 @@ public final class CachedTable {
     this.loadedNanos = loadedNanos;
     // A table with this flag expires by age, even while the metastore's notification events keep
     // the rest of the cache current. An Iceberg table gets the flag because its metadata file may
-    // have been temporarily unreadable. A table of a remote database gets it because the table is
-    // defined in another server.
+    // have been temporarily unreadable. A table of a remote database gets the flag because the
+    // table is defined in another server.
     this.mayChangeWithoutEvent =
         AvroTableColumns.mayChangeWithoutEvent(table)
             || snapshot.isIceberg()
@@ -134,7 +135,7 @@ public final class CachedTable {
 
   /**
    * Returns statistics over the given partitions, see {@link StatisticsStore#read}. Results are
-   * cached together with the table, since statements that differ only in a constant need the same
+   * cached together with the table, because statements that differ only in a literal need the same
    * statistics. The cached results expire by age, because not every metastore event listener logs
    * changes of column statistics.
    */
@@ -223,8 +224,8 @@ public final class CachedTable {
   }
 
   /**
-   * Returns whether the cached security tags have been checked since the given writes were
-   * committed, see {@link #confirmTagsFor}.
+   * Returns whether the table's cached security tags, which access policies refer to, have been
+   * checked since the given writes were committed, see {@link #confirmTagsFor}.
    */
   public synchronized boolean areTagsConfirmedFor(String writes) {
     return writeListAtLastTagCheck.equals(writes);

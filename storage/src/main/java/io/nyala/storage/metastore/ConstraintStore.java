@@ -314,8 +314,8 @@ public final class ConstraintStore {
   }
 
   /**
-   * Returns the NOT NULL columns, default values and CHECK conditions that apply to inserted rows,
-   * from the enforced constraints of a table.
+   * Returns the NOT NULL columns, default values and CHECK conditions that apply to inserted rows.
+   * Only the table's enforced constraints are included.
    */
   InsertRules insertRules(TableName table) {
     Set<String> notNull = new HashSet<>();

@@ -56,8 +56,8 @@ final class EventFollower {
   private @Nullable NotificationEvent lastEvent;
 
   /**
-   * The id of the newest event at the moment when a change by this process was found to have
-   * produced no event. The log is not trusted again until its newest event has a different id.
+   * The newest event id at the time when a poll noticed that a change by this process had produced
+   * no event. The log is not trusted again until its newest event has a different id.
    */
   private long distrustedEventId = UNKNOWN_EVENT_ID;
 
@@ -77,7 +77,7 @@ final class EventFollower {
    * Creates a follower that has read no event yet.
    *
    * @param unreliabilityReason returns the reason why events may be missing, or empty if every
-   *     server writes them
+   *     metastore server writes events
    * @param onEventsMissed called when events may have been missed
    * @param retryDelayNanos how long to wait before reading the log again after it was found
    *     unreliable
@@ -95,12 +95,17 @@ final class EventFollower {
     this.retryDelayNanos = retryDelayNanos;
   }
 
-  /** Returns whether every change that is older than {@code maxAgeNanos} has been reported. */
+  /**
+   * Returns whether the listener has received every change that is older than {@code maxAgeNanos}.
+   */
   boolean hasReportedAllChanges(long maxAgeNanos) {
     return isFollowingLog && System.nanoTime() - lastSuccessfulPollNanos <= maxAgeNanos;
   }
 
-  /** Returns whether every change before the given {@link System#nanoTime} has been reported. */
+  /**
+   * Returns whether the listener has received every change before the given {@link
+   * System#nanoTime}.
+   */
   boolean hasReportedChangesBefore(long nanos) {
     return isFollowingLog && lastSuccessfulPollNanos - nanos >= 0;
   }

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * The time that a statement may wait for locks, in one request or in several.
  *
  * @param timeoutMillis the total time allowed; used in error messages
- * @param deadlineNanos the value of {@link System#nanoTime} at which the time is over
+ * @param deadlineNanos the value of {@link System#nanoTime} at which the wait times out
  */
 public record LockWait(long timeoutMillis, long deadlineNanos) {
   public static LockWait startingNow(long timeoutMillis) {

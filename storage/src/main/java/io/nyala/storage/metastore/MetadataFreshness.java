@@ -49,9 +49,9 @@ final class MetadataFreshness {
 
   /**
    * Returns whether a cache entry may be used: either the entry is young enough ({@link
-   * #isRecent}), or the notification log is up to date and would have evicted a changed entry. Use
-   * this method only for entries that are evicted when a metastore event reports a change of the
-   * cached object.
+   * #isRecent}), or the notification log has been read recently, so that an event would have
+   * evicted the entry after a change. Use this method only for entries that are evicted when a
+   * metastore event reports a change of the cached object.
    */
   boolean isCurrent(long loadedNanos) {
     return isRecent(loadedNanos) || isFollowingEvents();

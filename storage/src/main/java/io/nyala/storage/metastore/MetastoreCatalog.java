@@ -185,8 +185,8 @@ public final class MetastoreCatalog implements AutoCloseable {
   }
 
   /**
-   * Returns the remote databases, which show the tables of other database servers. The table
-   * lookups of this class find those tables too.
+   * Returns the remote databases. A remote database is a metastore database whose tables are those
+   * of another database server. The table lookups of this class find those tables too.
    */
   public RemoteDatabases remoteDatabases() {
     return client.remoteDatabases();
@@ -197,7 +197,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     return tablesByLocation;
   }
 
-  /** Returns the owners of databases and tables. */
+  /** Returns the service that looks up the owners of databases and tables. */
   public Owners owners() {
     return owners;
   }
@@ -516,7 +516,7 @@ public final class MetastoreCatalog implements AutoCloseable {
 
   /**
    * Returns the sorted names of the metastore's databases and of the system database. Omits a
-   * metastore database if an external catalog claims its name.
+   * metastore database whose name belongs to an external catalog.
    */
   public List<String> metastoreDatabases() {
     List<String> stored = client.callIdempotent("list databases", c -> c.get_all_databases());
@@ -617,7 +617,7 @@ public final class MetastoreCatalog implements AutoCloseable {
     notificationLogCheck.close();
   }
 
-  /** Returns the number of all calls that this process has made to the metastore. */
+  /** Returns the total number of calls that this process has made to the metastore. */
   public long totalCallCount() {
     return client.totalCallCount();
   }

@@ -64,8 +64,8 @@ public final class MetastoreLocks implements AutoCloseable {
   static final long HEARTBEAT_SECONDS = 3;
 
   /**
-   * Before each change, this process checks that it still has its locks. The check is skipped for a
-   * lock that the metastore has confirmed within this time.
+   * Before each change to the metastore, this process checks that it still has its locks. The check
+   * is skipped for a lock that the metastore has confirmed within this time.
    */
   private static final long CONFIRMATION_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -333,9 +333,9 @@ public final class MetastoreLocks implements AutoCloseable {
    * Releases the orphaned locks of a query: the metastore granted them, but its response never
    * arrived. The locks are found by query id.
    *
-   * <p>Locks in {@code heldLocks} are in use and are skipped, even if they have that query id. The
-   * recovery of an interrupted write can hold such a lock, because recovery locks the table under
-   * the id of the query that began the write.
+   * <p>Locks in {@code heldLocks} are in use and are skipped, even if they have that query id. This
+   * happens while an interrupted write is being recovered, because the recovery locks the table
+   * under the id of the query that began the write.
    */
   private void releaseOrphanedLocks(String queryId) {
     try {
@@ -389,9 +389,9 @@ public final class MetastoreLocks implements AutoCloseable {
    * records the same host and user before and after a restart, so a later call would release the
    * new locks too.
    *
-   * <p>Without this method, some old locks would block their tables until the locks expire.
-   * Transactions without a lock are aborted too, because an open transaction delays compactions and
-   * the deletion of compacted files.
+   * <p>Without this method, locks from the previous run could block their tables until the locks
+   * expire. Transactions without a lock are aborted too, because an open transaction delays
+   * compactions and the deletion of compacted files.
    *
    * <p>Releasing the lock of an interrupted write is safe. Each write is described in a file in
    * HDFS. Recovery completes or undoes the write from that file and does not need the old lock.
@@ -421,7 +421,8 @@ public final class MetastoreLocks implements AutoCloseable {
           try {
             c.abort_txn(new AbortTxnRequest(transaction));
           } catch (NoSuchTxnException e) {
-            LOG.info("Metastore transaction {} had ended before it was aborted", transaction);
+            LOG.info(
+                "Metastore transaction {} had already ended, so it was not aborted", transaction);
           }
           return true;
         });
@@ -516,7 +517,8 @@ public final class MetastoreLocks implements AutoCloseable {
             try {
               c.unlock(new UnlockRequest(lock));
             } catch (NoSuchLockException e) {
-              LOG.info("Metastore lock {} had expired before it was released", lock);
+              LOG.info(
+                  "Metastore lock {} had already expired, so it did not need to be released", lock);
             }
             return true;
           });

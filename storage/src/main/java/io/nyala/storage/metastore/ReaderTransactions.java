@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Determines which writes of transactional tables a query sees.
  *
  * <p>A compaction replaces a table's files. The metastore deletes the old files once all
- * transactions that began before the compaction have ended. To protect its files, a query therefore
- * reads under an open transaction.
+ * transactions that began before the compaction have ended. A query therefore keeps a metastore
+ * transaction open while it reads, so that its files are not deleted.
  *
  * <p>Opening a transaction takes as long as a short query, so all queries that begin within a
  * minute share one transaction. Thread-safe; blocks on the metastore.
@@ -102,8 +102,8 @@ public final class ReaderTransactions implements AutoCloseable {
     private Reader(SharedTransaction shared, ValidTxnList validTransactions) {
       this.validTransactions = validTransactions;
       this.sharedTransaction = shared;
-      // If a query is compiled but never run, the Cleaner closes its reader after garbage
-      // collection.
+      // If a query is compiled but never run, the Cleaner leaves the shared transaction after this
+      // object has been garbage-collected.
       this.cleanup = CLEANER.register(this, cleanupAction(ReaderTransactions.this, shared));
     }
 
@@ -138,7 +138,7 @@ public final class ReaderTransactions implements AutoCloseable {
 
     /**
      * Returns the id of the open transaction that protects the query's files from being deleted
-     * after a compaction. The files exist as long as any query uses this transaction.
+     * after a compaction. The files are kept as long as any query uses this transaction.
      */
     public long transactionId() {
       return sharedTransaction.id;
@@ -166,8 +166,8 @@ public final class ReaderTransactions implements AutoCloseable {
   }
 
   /**
-   * Returns the action that removes a reader from its shared transaction. The action must not refer
-   * to the reader, or the reader could never be garbage-collected.
+   * Returns the action that removes a query from its shared transaction. The action must not refer
+   * to the query's {@link Reader}, or that object could never be garbage-collected.
    */
   private static Runnable cleanupAction(ReaderTransactions transactions, SharedTransaction shared) {
     return () -> transactions.leaveTransaction(shared);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Caches the materialized views that are enabled for query rewriting. The optimizer may read such a
  * view instead of its source tables. One metastore call loads the views of all databases. Creating,
  * altering or dropping a table that may be a materialized view clears the cache. If the metastore
- * cannot list the views, queries run without them. Thread-safe.
+ * cannot list the views, queries are planned without materialized views. Thread-safe.
  */
 public final class RewriteEnabledViews {
   private static final Logger LOG = LoggerFactory.getLogger(RewriteEnabledViews.class);
@@ -31,7 +31,7 @@ public final class RewriteEnabledViews {
    * The cached views.
    *
    * @param loadSucceeded false if the metastore did not answer. The empty result then expires by
-   *     age, even while metastore events are followed
+   *     age, even while the metastore's notification log keeps other cache entries valid
    */
   private record CachedViews(
       Map<TableName, Set<TableName>> sourceTablesByView, long loadedNanos, boolean loadSucceeded) {}

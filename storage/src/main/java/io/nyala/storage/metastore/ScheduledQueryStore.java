@@ -24,11 +24,11 @@ import org.apache.thrift.TApplicationException;
 import org.apache.thrift.TException;
 
 /**
- * Stores the scheduled queries of one namespace in the metastore. The metastore computes the time
- * of each run, and assigns a due run to one caller. The metastore assigns no further run of that
- * query until the caller reports that the run has ended. The metastore's Thrift interface can list
- * neither queries nor runs. The behaviour described here is that of {@code ObjectStore} in Hive
- * 4.0.1. Thread-safe.
+ * Stores the scheduled queries of one namespace in the metastore. The namespace separates the
+ * schedules of clusters that share a metastore. The metastore computes the time of each run, and
+ * assigns a due run to one caller. The metastore assigns no further run of that query until the
+ * caller reports that the run has ended. The metastore's Thrift interface can list neither queries
+ * nor runs. The behaviour described here is that of {@code ObjectStore} in Hive 4.0.1. Thread-safe.
  *
  * <p>All methods throw NOT_SUPPORTED if the metastore is older than Hive 4.
  */
@@ -43,8 +43,8 @@ public final class ScheduledQueryStore {
   private final String namespace;
 
   /**
-   * A scheduled query as the metastore stores it. Everybody who can call the metastore can write
-   * these values, so {@code user} must not be trusted as an authenticated identity.
+   * A scheduled query as the metastore stores it. Anyone who can call the metastore can write these
+   * values, so {@code user} must not be trusted as an authenticated identity.
    *
    * @param nextRun the time of the next run. If it is empty when the query is stored, the metastore
    *     computes it from {@code cron}
@@ -82,12 +82,12 @@ public final class ScheduledQueryStore {
     return sendMaintenanceRequest(ScheduledQueryMaintenanceRequestType.CREATE, schedule);
   }
 
-  /** Replaces a query. Returns false if there is none of this name. */
+  /** Replaces a scheduled query. Returns false if no scheduled query has this name. */
   public boolean replace(StoredSchedule schedule) {
     return sendMaintenanceRequest(ScheduledQueryMaintenanceRequestType.ALTER, schedule);
   }
 
-  /** Drops a query and its runs. Returns false if there is none of this name. */
+  /** Drops a scheduled query and its runs. Returns false if no scheduled query has this name. */
   public boolean drop(String name) {
     return sendMaintenanceRequest(
         ScheduledQueryMaintenanceRequestType.DROP,
@@ -173,7 +173,7 @@ public final class ScheduledQueryStore {
    * Reports the state of a run. The metastore does not check that the run was assigned to this
    * caller. If the query was dropped, the metastore retries for 20 seconds before it answers.
    *
-   * @param error empty if there is none
+   * @param error the error message; empty if the run has no error
    * @return false if the run has ended already, or if its query was dropped
    */
   public boolean report(long executionId, RunState state, String queryId, String error) {
@@ -183,7 +183,7 @@ public final class ScheduledQueryStore {
       progress.setErrorMessage(error);
     }
     return client.callIdempotent(
-        "report on scheduled run " + executionId,
+        "report the state of scheduled run " + executionId,
         requiringHive4(
             c -> {
               try {

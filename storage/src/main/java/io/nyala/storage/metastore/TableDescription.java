@@ -59,7 +59,7 @@ public final class TableDescription {
         locations == null ? Map.of() : locations);
   }
 
-  /** Returns these details without the query text of a view. */
+  /** Returns a copy of this description without the query text of a view. */
   public TableDescription withoutQuery() {
     Table copy = table.deepCopy();
     copy.unsetViewOriginalText();

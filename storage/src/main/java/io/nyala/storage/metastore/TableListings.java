@@ -17,9 +17,10 @@ import org.apache.hadoop.hive.metastore.api.TableMeta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the tables of a database with kind, comment and owner. A listing is loaded with one call
- * and cached. Later only the tables that changed are loaded again, so that listing 100,000 tables
- * stays cheap while other processes change tables. Thread-safe; blocks on the metastore.
+ * Lists the tables of a database, with the kind, comment and owner of each table. A listing is
+ * loaded with one call and cached. Later only the tables that changed are loaded again, so that
+ * listing 100,000 tables stays cheap while other processes change tables. Thread-safe; blocks on
+ * the metastore.
  */
 final class TableListings {
   private static final Comparator<TableSummary> BY_NAME =

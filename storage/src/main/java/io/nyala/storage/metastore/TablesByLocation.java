@@ -29,8 +29,8 @@ import org.apache.hadoop.hive.metastore.api.GetTablesRequest;
 import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
- * Finds tables by their location. Used to authorize statements that specify a directory, because a
- * table's access policies must also protect its files.
+ * Finds tables by their location. The authorization of statements that specify a directory uses
+ * this class, because a table's access policies must also protect its files.
  *
  * <p>With ViewFS mounts, a directory can have several paths (aliases), and all aliases are
  * compared. The scheme and authority of a location are ignored, because one file system may have
@@ -136,9 +136,9 @@ public final class TablesByLocation {
   }
 
   /**
-   * Refuses a location that overlaps the directories of an external catalog. This class cannot find
-   * out which table of an external catalog owns the files there, so that table's policies could not
-   * be checked.
+   * Refuses a location that overlaps the directories of an external catalog, that is, an Iceberg
+   * REST catalog. This class cannot find out which table of an external catalog owns the files
+   * there, so that table's policies could not be checked.
    *
    * @throws NyalaException ACCESS_DENIED
    */
@@ -149,7 +149,7 @@ public final class TablesByLocation {
   }
 
   /**
-   * Refuses a table of the metastore whose directory, or that of any partition, overlaps the
+   * Refuses a table of the metastore if the directory of the table or of any partition overlaps the
    * directories of an external catalog. Such a table may have been created before the catalog was
    * configured.
    *

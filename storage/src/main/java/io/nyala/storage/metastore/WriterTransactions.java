@@ -63,7 +63,10 @@ public final class WriterTransactions implements AutoCloseable {
    */
   private static final long ABORT_WAIT_MILLIS = 500;
 
-  /** What a statement does to a table, with the lock that Hive takes for it. */
+  /**
+   * The kind of write that a statement makes to a table, with the lock type that Hive takes for
+   * that write.
+   */
   public enum WriteOperation {
     INSERT(LockType.SHARED_READ, DataOperationType.INSERT),
     /** UPDATE, DELETE or MERGE. Other statements can read and insert while the lock is held. */
@@ -82,7 +85,7 @@ public final class WriterTransactions implements AutoCloseable {
       this.dataOperationType = dataOperationType;
     }
 
-    /** Returns the name of the lock, as SHOW LOCKS displays it. */
+    /** Returns the name of the lock type, as SHOW LOCKS displays it. */
     public String lockName() {
       return lockType.name();
     }
@@ -153,8 +156,9 @@ public final class WriterTransactions implements AutoCloseable {
   }
 
   /**
-   * Aborts a transaction of any process if it is open, and returns whether it had been committed.
-   * Returns empty if the transaction ended so long ago that the metastore has forgotten it.
+   * Aborts a transaction if it is still open, whichever process opened it. Returns true if the
+   * transaction had been committed, and false if it is aborted. Returns empty if the transaction
+   * ended so long ago that the metastore has forgotten it.
    *
    * <p>To learn the outcome, this method sends a commit after the abort. That commit changes
    * nothing, and succeeds only if the transaction was already committed (Hive's CommitTxnFunction).
@@ -166,7 +170,10 @@ public final class WriterTransactions implements AutoCloseable {
           try {
             c.abort_txn(new AbortTxnRequest(id));
           } catch (NoSuchTxnException e) {
-            LOG.debug("Transaction {} is committed or forgotten", id);
+            LOG.debug(
+                "Transaction {} is already committed, or the metastore no longer has a record of"
+                    + " it",
+                id);
           }
           try {
             c.commit_txn(new CommitTxnRequest(id));
@@ -227,7 +234,7 @@ public final class WriterTransactions implements AutoCloseable {
     /**
      * Waits until all given tables and partitions are locked, and returns the id of the lock.
      *
-     * @throws NyalaException TIMED_OUT when {@code wait} is over
+     * @throws NyalaException TIMED_OUT if the deadline of {@code wait} passes
      */
     public long lock(List<LockTarget> targets, CancellationToken cancellation, LockWait wait) {
       LockResponse response;

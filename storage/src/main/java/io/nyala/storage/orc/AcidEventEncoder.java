@@ -11,11 +11,11 @@ import org.apache.hadoop.hive.ql.exec.vector.VectorizedRowBatch;
 import org.apache.orc.OrcFile;
 
 /**
- * Converts rows to ACID events for one ORC file, by adding the operation (insert or delete) and the
- * row key. The key is Hive's ROW__ID: write ID, bucket and row ID. A file contains either inserted
- * rows or the keys of deleted rows. This class also adds the last key of each stripe and the row
- * count to the file footer, in the format of Hive's OrcRecordUpdater. Hive 3 needs both footer
- * entries.
+ * Converts rows to ACID events, the records of a transactional table's ORC file, by adding the
+ * operation (insert or delete) and the row key. The key is Hive's ROW__ID: write ID, bucket and row
+ * ID. A file contains either inserted rows or the keys of deleted rows. This class also adds the
+ * last key of each stripe and the row count to the file footer, in the format of Hive's
+ * OrcRecordUpdater. Hive 3 needs both footer entries.
  */
 public final class AcidEventEncoder implements OrcFile.WriterCallback {
   private static final int INSERT_OPERATION = 0;
@@ -47,14 +47,14 @@ public final class AcidEventEncoder implements OrcFile.WriterCallback {
     this.firstKeyColumn = firstKeyColumn;
   }
 
-  /** Creates an instance for a file of inserted rows. The rows get row IDs from 0 upwards. */
+  /** Creates an encoder for a file of inserted rows. The rows get row IDs from 0 upwards. */
   public static AcidEventEncoder inserts(long writeId, int bucketId) {
     return new AcidEventEncoder(writeId, bucketId, -1);
   }
 
   /**
-   * Creates an instance for a file of deleted rows. The keys must arrive in ascending order,
-   * because Hive ignores keys that are out of order.
+   * Creates an encoder for a file of deleted rows. The keys must arrive in ascending order, because
+   * Hive ignores keys that are out of order.
    *
    * @param firstKeyColumn index of the input column at which the three-column row key (ROW__ID)
    *     starts

@@ -11,10 +11,10 @@ import org.apache.orc.impl.ReaderImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the columns whose type in the table differs from that in the file, for example a column
- * that was altered from INT to STRING. The ORC library (orc-core) reads and converts these columns,
- * while Nyala's own decoders read the other columns of the same rows. No data is read before the
- * first rows are requested. Blocks on HDFS.
+ * Reads the columns of an ORC file whose type in the table differs from their type in the file, for
+ * example a column that was altered from INT to STRING. The ORC library (orc-core) reads and
+ * converts these columns, while Nyala's own decoders read the other columns of the same rows. No
+ * data is read before the first rows are requested. Blocks on HDFS.
  */
 final class ConvertedColumnReader {
   private static final long ESTIMATED_BUFFER_BYTES_PER_COLUMN = 512 << 10;

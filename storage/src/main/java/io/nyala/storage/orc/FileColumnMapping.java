@@ -31,8 +31,8 @@ final class FileColumnMapping {
    *
    * @param tableType the ORC type of the table's column; the column must exist in the file
    * @param type the SQL type of the same column
-   * @return the file's column, or null if the values need a conversion, so that orc-core has to
-   *     read them
+   * @return the file's column, or null if the values need a conversion. In that case orc-core has
+   *     to read the column
    */
   @Nullable StoredColumn find(TypeDescription tableType, DataType type) {
     return find(tableType, type, false);

@@ -27,11 +27,11 @@ import org.apache.hadoop.hive.ql.exec.vector.UnionColumnVector;
 
 /**
  * Copies selected rows of one column into the corresponding column vector of the ORC library
- * (orc-core). Strings are referenced and not copied.
+ * (orc-core). The target refers to the bytes of strings instead of copying them.
  *
- * <p>Known fault: a timestamp between 1969-12-31 23:59:59 and 1970-01-01 00:00:00 (both exclusive)
- * is read back one second too late. The cause is that ORC rounds the seconds towards zero, so -0.5
- * s and +0.5 s are both stored as 0 seconds plus a fraction. Hive has the same fault.
+ * <p>Known bug: a timestamp between 1969-12-31 23:59:59 and 1970-01-01 00:00:00 (both exclusive) is
+ * read back one second too late. The cause is that ORC rounds the seconds towards zero, so -0.5 s
+ * and +0.5 s are both stored as 0 seconds plus a fraction. Hive has the same bug.
  */
 final class OrcColumnWriter {
   private static final int NANOS_PER_MICRO = 1_000;

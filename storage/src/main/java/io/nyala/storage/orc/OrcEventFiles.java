@@ -33,8 +33,8 @@ import org.apache.orc.impl.SchemaEvolution;
  * its key, or the key of a deleted row.
  *
  * <p>The compaction passes orc-core's vectors from a reader to a writer without converting the
- * vectors. File columns are matched to table columns, and time zones are handled, as in a scan with
- * {@link OrcReaders}. Thread-safe.
+ * vectors. This class matches file columns to table columns, and handles time zones, in the same
+ * way as {@link OrcReaders} does for a scan. Thread-safe.
  */
 public final class OrcEventFiles {
   /** Number of ACID metadata columns that precede the row struct in an event. */

@@ -114,7 +114,10 @@ final class OrcLayout {
         : batch.cols[column.ordinal()];
   }
 
-  /** Returns the values of {@link #ROW_NUMBER} for successive rows. */
+  /**
+   * Returns the values of {@link #ROW_NUMBER} for {@code count} consecutive rows, starting at
+   * {@code first}.
+   */
   static LongVector rowNumbers(long first, int count) {
     return RowNumbers.startingAt(first, count);
   }

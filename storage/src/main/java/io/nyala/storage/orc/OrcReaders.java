@@ -153,8 +153,8 @@ public final class OrcReaders {
 
   /**
    * Returns whether the file may have dates or timestamps before 1582 that were written in the
-   * Julian calendar. A reader gets such values right only if it takes the writer's calendar into
-   * account.
+   * Julian calendar. A reader decodes such values correctly only if it takes the writer's calendar
+   * into account.
    */
   public static boolean hasWriterDependentTimes(
       FileSystem fileSystem, Configuration hadoop, Split split) throws IOException {
@@ -204,7 +204,7 @@ public final class OrcReaders {
         : CountingRecordReader.openFile(path, options);
   }
 
-  /** Opens the file, with the parsed tail from the cache if there is one. */
+  /** Opens the file. Takes the parsed file tail (the ORC footer) from the cache if possible. */
   private static ReaderImpl openFile(
       FileSystem fileSystem, Split split, OrcFile.ReaderOptions options) throws IOException {
     if (!(fileSystem instanceof CachedFileSystem cached)) {
@@ -366,8 +366,8 @@ public final class OrcReaders {
   }
 
   /**
-   * Returns whether the row group statistics are reliable for all columns that the search argument
-   * compares.
+   * Returns whether the row group statistics are reliable for all columns that the search argument,
+   * ORC's pushed-down filter, compares.
    */
   private static boolean isRowIndexTrusted(
       ReaderImpl file,

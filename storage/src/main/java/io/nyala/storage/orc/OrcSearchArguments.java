@@ -150,8 +150,8 @@ final class OrcSearchArguments {
 
   /**
    * Translates NOT, but only if its operand is IS NULL or IN. The translation of a compound
-   * condition can omit parts and so select too many rows. Negating that translation would lose
-   * matching rows.
+   * condition may omit parts, and then selects more rows than the condition does. Negating that
+   * translation would lose matching rows.
    */
   private @Nullable Consumer<SearchArgument.Builder> translateNot(Expression argument) {
     if (argument instanceof Special special

@@ -46,7 +46,8 @@ final class OrcVectorConverter {
   /**
    * Converts a column.
    *
-   * @param parts the parts of the column that were read; other parts become NULL
+   * @param parts the nested fields and elements of the column that were read; all others become
+   *     NULL
    */
   Vector convert(DataType type, ReadParts parts, ColumnVector column, int size) {
     if (column.isRepeating && !column.noNulls && column.isNull[0]) {

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Determines which row key columns must be read to find the visible rows of an ACID data file. The
  * row key (Hive's ROW__ID) consists of write id, bucket and row id.
  *
- * <p>Usually no key column is needed. In most files, the statistics show that all rows have the
- * same write id and bucket. The keys of deleted rows are stored in separate files, called delete
- * deltas. If none of those keys has that write id and bucket, then no row of the data file was
- * deleted.
+ * <p>Usually no key column is needed. The statistics of most data files show that all their rows
+ * have the same write id and bucket. If no deleted row has that write id and bucket, then no row of
+ * the data file was deleted. The keys of deleted rows are stored in separate files, called delete
+ * deltas.
  *
  * @param columns the columns of {@link OrcLayout} to read
  * @param filter removes deleted and invisible rows, and builds ROW__ID; null if all rows are
@@ -35,7 +35,8 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
   /**
    * Determines the key columns and the row filter for a file.
    *
-   * @param rowIdPosition position of ROW__ID in the scan's output; -1 if it is not there
+   * @param rowIdPosition position of ROW__ID in the scan's output; -1 if the scan does not output
+   *     ROW__ID
    */
   static RequiredKeyColumns of(
       ReaderImpl file, String path, RowVersions versions, DeletedRows deletes, int rowIdPosition) {
@@ -50,7 +51,8 @@ record RequiredKeyColumns(List<ScanColumn> columns, @Nullable VisibleRows filter
           ErrorCode.NOT_SUPPORTED,
           "File "
               + path
-              + " contains updated rows in the format of Hive 2, which is not supported. Run a major compaction in Hive first");
+              + " contains updated rows in the format of Hive 2, which is not supported. Run a"
+              + " major compaction in Hive first");
     }
     return forKeyedFile(statistics, versions, deletes, rowIdPosition);
   }

@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the stripes of an ORC file with Nyala's decoders instead of those of the ORC library. A
  * stripe stores each column as several encoded byte sequences, called streams. An I/O thread calls
- * this class to read these streams. Decoding is lazy: the thread that consumes a batch decodes each
- * column on first use. If no row of a batch matches the query's filter, only the columns that the
- * filter uses are decoded. A stripe that is too large for the query's memory is read in sections of
- * several row groups.
+ * {@link #next}, which reads the bytes of these streams. Decoding is lazy: the thread that consumes
+ * a batch decodes each column on first use. If no row of a batch matches the query's filter, only
+ * the columns that the filter uses are decoded. A stripe that is too large for the query's memory
+ * is read in sections of several row groups.
  *
  * <p>The consumer may still be decoding one batch while the I/O thread prepares the next batch.
  * This is safe because the I/O thread never uses the decoders of a stripe; only the consumer does.
@@ -228,7 +228,7 @@ final class StreamOrcReader implements FileReader {
       while (true) {
         StripeCursor current = stripeCursor;
         if (current != null) {
-          // Releases the memory of earlier stripes, but only after the first batch of this stripe
+          // Release the memory of earlier stripes, but only after the first batch of this stripe
           // has been returned.
           // Until then, the consumer may still be decoding a batch of the previous stripe.
           memory.setReservedBytes(
@@ -309,7 +309,7 @@ final class StreamOrcReader implements FileReader {
   /**
    * Selects the row groups of a stripe, and prepares to read the stripe if any group matches. If
    * all columns are cached, sets {@code stripeCursor} to a cursor over the cached data. Otherwise
-   * sets {@code sections} to the parts of the stripe that must be read from the file.
+   * sets {@code sections} to the sections of the stripe that must be read from the file.
    */
   private void openStripe(StripeInformation stripeInfo) throws IOException {
     stripeCursor = null;

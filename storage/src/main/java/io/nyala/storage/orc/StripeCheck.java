@@ -7,8 +7,8 @@ import org.apache.orc.StripeInformation;
 import org.apache.orc.impl.OrcTail;
 
 /**
- * Rejects files whose footer is inconsistent, because rows would otherwise be lost silently. For
- * example, a stripe is read by the split that contains its first byte, so no split would read a
+ * Rejects ORC files whose footer is inconsistent, because rows would otherwise be lost silently.
+ * For example, a stripe is read by the split that contains its first byte, so no split would read a
  * stripe that begins after the end of the file.
  */
 final class StripeCheck {

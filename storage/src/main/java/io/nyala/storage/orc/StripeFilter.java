@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates a search argument (the scan's filter in ORC's form) against the statistics of a stripe.
  * These statistics are stored at the end of the file, so they are available before the stripe is
- * read. The evaluation often saves reading the stripe's row index. The index is needed only if the
- * stripe may have both matching and non-matching rows. Used by one thread at a time.
+ * read. After this evaluation, the stripe's row index often need not be read. The index is needed
+ * only if the stripe may have both matching and non-matching rows. Used by one thread at a time.
  */
 final class StripeFilter {
   /**
@@ -28,8 +28,8 @@ final class StripeFilter {
   private static final long WHOLE_STRIPE_GROUP_SIZE = 1L << 40;
 
   /**
-   * How many rows of a stripe match the filter, according to the statistics. SOME also stands for
-   * unknown.
+   * Says how many rows of a stripe match the filter, according to the statistics. SOME is also used
+   * if the statistics give no answer.
    */
   enum Coverage {
     NONE,

@@ -25,9 +25,9 @@ import org.apache.orc.impl.RecordReaderUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one stripe: its footer, its row index, and the streams of the projected columns. If only
- * some row groups are selected, only their parts of the streams are read. The calling thread blocks
- * while it reads from HDFS.
+ * Reads one stripe of an ORC file: its footer, its row index, and the streams of the projected
+ * columns. If only some row groups are selected, only the byte ranges of those row groups are read
+ * from the streams. The calling thread blocks while it reads from HDFS.
  */
 final class StripeReader {
   private final DataReader dataReader;
@@ -83,7 +83,8 @@ final class StripeReader {
       offset += stream.getLength();
       if (stream.getLength() < 0 || offset > end) {
         throw new CorruptStreamException(
-            "the stream lengths in the stripe footer are negative or exceed the size of the stripe");
+            "the stream lengths in the stripe footer are negative or exceed the size of the"
+                + " stripe");
       }
     }
     return locations;
@@ -355,13 +356,13 @@ final class StripeReader {
   /**
    * Returns an upper bound for the stream offset at which a row group's data ends.
    *
-   * <p>The next row group, number {@code group}, begins in the compressed chunk at {@code offset}.
-   * Values are encoded in runs, and one run can hold values of both row groups. That run may
-   * continue into the following chunk, so both chunks must be read. The row index does not list
-   * every chunk, only those in which a row group begins. The first listed chunk after {@code
-   * offset} may be the following chunk, which is needed. This method therefore returns the start of
-   * the second listed chunk after {@code offset}. If there is no second listed chunk, the length of
-   * the stream is returned.
+   * <p>{@code group} is the number of the next row group, which begins in the compressed chunk at
+   * {@code offset}. Values are encoded in runs, and one run can hold values of both row groups.
+   * That run may continue into the following chunk, so both chunks must be read. The row index does
+   * not list every chunk, only those in which a row group begins. The first listed chunk after
+   * {@code offset} may be the following chunk, which is needed. This method therefore returns the
+   * start of the second listed chunk after {@code offset}. If there is no second listed chunk, the
+   * length of the stream is returned.
    */
   private static long upperBoundOfRowGroupEnd(
       OrcProto.RowIndex rows, int group, int positionIndex, long offset, long length) {

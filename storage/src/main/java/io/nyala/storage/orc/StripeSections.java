@@ -8,9 +8,9 @@ import org.apache.orc.StripeInformation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the selected row groups of a stripe into sections that are read one after the other. A
- * section that exceeds the memory budget is halved repeatedly. Dictionaries are read again for each
- * section.
+ * Divides the selected row groups of an ORC stripe into sections that are read one after the other.
+ * A section that exceeds the memory budget is halved repeatedly. Dictionaries are read again for
+ * each section.
  */
 final class StripeSections {
   /**
@@ -34,7 +34,8 @@ final class StripeSections {
    * @param selectedGroups true for each selected row group; null if all are selected
    * @param groupCount number of row groups in the stripe
    * @param budget maximum heap bytes of a section; Long.MAX_VALUE to read everything at once. A
-   *     section exceeds the budget if it has only one row group, or if halving it saves too little
+   *     section may still exceed the budget if it has only one row group, or if halving it saves
+   *     too little
    * @param cachedColumns one entry for each column of the scan: the cached values, or null if the
    *     column is not cached
    */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * known to be wrong are ignored, so the rows that they describe are read.
  *
  * <table>
- * <caption>Known faults of writers</caption>
+ * <caption>Known bugs of ORC writers</caption>
  * <tr><th>writer</th><th>what is wrong</th></tr>
  * <tr><td>ORC Java without row index (orc.create.index=false, orc.row.index.stride=0)</td>
  * <td>stripe and file statistics lack the value count and the NULL flag</td></tr>
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>Presto, Trino</td><td>string statistics may lack the minimum or the maximum, because long values are omitted</td></tr>
  * </table>
  *
- * <p>The ORC library (orc-core) itself handles two more faults: wrong timestamp statistics from
+ * <p>The ORC library (orc-core) itself handles two more bugs: wrong timestamp statistics from
  * writers without the fix for ORC-135, and wrong decimal statistics from writers without the fix
  * for ORC-517.
  */

@@ -22,9 +22,9 @@ import org.apache.parquet.internal.column.columnindex.OffsetIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the pages of one column chunk: either all pages, or only the pages that contain selected
- * rows. Verifies a page's checksum if the page has one. The calling thread blocks while it reads
- * from HDFS.
+ * Reads the pages of one column chunk of a Parquet file: either all pages, or only the pages that
+ * contain selected rows. Verifies a page's checksum if the page has one. The calling thread blocks
+ * while it reads from HDFS.
  */
 final class ChunkReader {
   private final ParquetInput input;
@@ -37,7 +37,7 @@ final class ChunkReader {
   private @Nullable DataPage dictionary;
   private long bytesRead;
 
-  /** Heap bytes of the pages that were read, plus those of the decompressed dictionary. */
+  /** Heap bytes of the pages that were read, plus the heap bytes of the decompressed dictionary. */
   private long retainedPageBytes;
 
   /**
@@ -132,8 +132,8 @@ final class ChunkReader {
   }
 
   /**
-   * Reads the next page, which may be a data page, a dictionary or another kind. Returns the number
-   * of values in a data page, and 0 for any other page.
+   * Reads the next page, which may be a data page, a dictionary page or a page of another kind.
+   * Returns the number of values in a data page, and 0 for any other page.
    */
   private int readPage(PageStream in, long firstRow) throws IOException {
     PageHeader header = readHeader(in);
@@ -220,7 +220,8 @@ final class ChunkReader {
                   + chunk.getPath().toDotString()
                   + " of the file "
                   + input
-                  + " uses the old encoding BIT_PACKED for repetition or definition levels. This encoding is not"
+                  + " uses the old encoding BIT_PACKED for repetition or definition levels. This"
+                  + " encoding is not"
                   + " supported; rewrite the file with a newer Parquet writer");
         }
         yield new DataPage(

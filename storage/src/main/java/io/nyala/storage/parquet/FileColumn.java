@@ -22,8 +22,8 @@ record FileColumn(ScanColumn column, List<Leaf> leaves, @Nullable Nesting nestin
   }
 
   /**
-   * A leaf column of the file. The column is a sequence of entries, each with a repetition level
-   * and a definition level.
+   * A leaf column of the file, that is, a column of a primitive type. A leaf column is a sequence
+   * of entries, each with a repetition level and a definition level.
    *
    * @param minDefinitionLevelInVector the lowest definition level at which an entry appears in the
    *     decoded vector, as a value or as NULL. An entry with a lower level does not appear, because

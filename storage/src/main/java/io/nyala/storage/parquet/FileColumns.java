@@ -22,8 +22,8 @@ import org.apache.parquet.schema.Type.Repetition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the columns of a table in a file. As in Hive, columns are found by name regardless of case,
- * or by position if the table parameter {@code parquet.column.index.access} is true.
+ * Finds the columns of a table in a Parquet file. As in Hive, columns are found by name regardless
+ * of case, or by position if the table parameter {@code parquet.column.index.access} is true.
  */
 final class FileColumns {
   private static final String MATCH_BY_POSITION_PROPERTY = "parquet.column.index.access";
@@ -115,7 +115,8 @@ final class FileColumns {
             + field.toString().replaceAll("\\s+", " ")
             + "' in the file "
             + path
-            + "; this conversion is not supported. Change the column's type in the table, or rewrite the file");
+            + "; this conversion is not supported. Change the column's type in the table, or"
+            + " rewrite the file");
   }
 
   /**

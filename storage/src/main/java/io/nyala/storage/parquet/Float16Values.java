@@ -4,7 +4,10 @@ import io.nyala.spi.vector.BytesVector;
 import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.FlatVector;
 
-/** Decodes numbers of the type FLOAT16: IEEE 754 binary16, low byte first. */
+/**
+ * Decodes numbers of the Parquet type FLOAT16, which is IEEE 754 binary16 in little-endian byte
+ * order.
+ */
 final class Float16Values {
   private static final int FRACTION_BITS = 10;
   private static final int FRACTION_MASK = (1 << FRACTION_BITS) - 1;

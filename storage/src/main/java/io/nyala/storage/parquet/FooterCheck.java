@@ -8,10 +8,11 @@ import org.apache.parquet.hadoop.metadata.ColumnChunkMetaData;
 import org.apache.parquet.schema.Type.Repetition;
 
 /**
- * Rejects files whose footer is inconsistent, because rows would otherwise be lost silently. For
- * example, a row group is read by the split that contains its midpoint, so no split would read a
- * row group that begins after the end of the file. Each column chunk must be within the data
- * section of the file, and its value count must be consistent with the row count of its row group.
+ * Rejects Parquet files whose footer is inconsistent, because rows would otherwise be lost
+ * silently. For example, a row group is read by the split that contains its midpoint, so no split
+ * would read a row group that begins after the end of the file. Each column chunk must be within
+ * the data section of the file, and its value count must be consistent with the row count of its
+ * row group.
  *
  * <p>Some writers produce footer errors that do not cause rows to be lost. These errors are
  * tolerated (the writers are named in parentheses):

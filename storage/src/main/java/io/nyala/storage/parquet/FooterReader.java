@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the length of each Bloom filter. The Parquet library then uses the length in the filter's
  *       own header. The footer's length is unsafe, because the specification does not say clearly
  *       whether it includes the header. If a writer has excluded the header, the library reads too
- *       few bytes and treats the missing bytes as zeros. It would then skip row groups with
- *       matching values.
+ *       few bytes and treats the missing bytes as zeros. The library would then skip row groups
+ *       with matching values.
  * </ul>
  */
 final class FooterReader {
@@ -186,10 +186,9 @@ final class FooterReader {
     boolean hasBounds =
         statistics.isSetMin()
             || statistics.isSetMin_value()
-            // A NULL count may claim that all values are NULL. The claim is wrong if the column has
-            // bounds.
-            // INT96 columns never store bounds, so this check cannot detect a wrong claim.
-            // For INT96 columns, the claim is therefore always discarded.
+            // A NULL count may claim that all values are NULL. That claim is wrong if the column
+            // has a minimum or maximum. INT96 columns never store bounds, so this check cannot
+            // detect a wrong claim. For INT96 columns, the claim is therefore always discarded.
             || column.getType() == Type.INT96;
     return nulls >= 0
         && nulls <= values

@@ -205,9 +205,9 @@ final class LeafColumns {
    * Returns the children of a nested value. A child that is not read or is missing from the file is
    * replaced by a column of NULLs.
    *
-   * @param levelsLeaf index of the leaf column from which the number of NULLs is computed, using
-   *     that column's repetition and definition levels. The index is -1 if no child is read. This
-   *     method then adds such a leaf column with {@link #addLeafForLevelsOnly}
+   * @param levelsLeaf index of the leaf column whose repetition and definition levels determine how
+   *     many NULLs are needed; -1 if no child is read. For -1, this method adds such a leaf column
+   *     with {@link #addLeafForLevelsOnly}
    */
   private List<Nesting> replaceAbsentPartsWithNulls(
       List<@Nullable Nesting> parts,

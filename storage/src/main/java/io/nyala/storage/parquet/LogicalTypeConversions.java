@@ -236,8 +236,8 @@ final class LogicalTypeConversions {
 
   /**
    * Corrects instants that were written by the calendar and time zone rules of {@code
-   * java.util.Date}. Under the rules of {@code java.time}, each corrected instant shows the local
-   * time that the writer meant.
+   * java.util.Date}. When a corrected instant is converted with {@code java.time}, the result is
+   * the local time that the writer meant.
    */
   private static FlatVector correctLegacyInstants(
       TimestampVector instants, LegacyLocalTime zoneConverter) {

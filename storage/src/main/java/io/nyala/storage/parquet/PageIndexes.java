@@ -17,9 +17,9 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the page indexes of one row group, and hides inconsistent ones. Parquet has two page
- * indexes for each column: the offset index locates the pages, and the column index holds their
- * minimum and maximum values.
+ * Provides the page indexes of one row group, and treats inconsistent indexes as missing. Parquet
+ * has two page indexes for each column: the offset index locates the pages, and the column index
+ * holds their minimum and maximum values.
  *
  * <p>A column index that contradicts itself is treated as missing, so all pages of its column are
  * read.
@@ -42,7 +42,7 @@ final class PageIndexes implements ColumnIndexStore {
     this.rowGroup = group;
   }
 
-  /** Returns whether the file has the page offsets of all these columns. */
+  /** Returns whether the file has a consistent offset index for each of the given columns. */
   boolean hasOffsetsFor(List<ColumnPath> columns) {
     try {
       columns.forEach(this::getOffsetIndex);

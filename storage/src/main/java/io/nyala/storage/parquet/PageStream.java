@@ -6,9 +6,9 @@ import java.io.InputStream;
 import org.apache.hadoop.fs.FSDataInputStream;
 
 /**
- * Reads a range of a file sequentially. Page headers are read through a buffer; page contents
- * bypass the buffer. The stream can read beyond the end of the range, because some writers
- * understate a column chunk's size by a few bytes.
+ * Reads the pages in a byte range of a Parquet file sequentially. Page headers are read through a
+ * buffer; page contents bypass the buffer. The stream can read beyond the end of the range, because
+ * some writers understate a column chunk's size by a few bytes.
  */
 final class PageStream extends InputStream {
   private static final int BUFFER_BYTES = 32 << 10;

@@ -53,7 +53,7 @@ final class ParquetColumnWriter {
     boolean repeated = type.kind() == TypeKind.ARRAY || type.kind() == TypeKind.MAP;
     this.childRepetitionLevel = repetition + (repeated ? 1 : 0);
     for (DataType child : type.children()) {
-      // lists and maps have a repeated group between the column and its children
+      // Lists and maps have a repeated group between the column and its children.
       Type parent = repeated ? schema.asGroupType().getType(0) : schema;
       children.add(
           new ParquetColumnWriter(

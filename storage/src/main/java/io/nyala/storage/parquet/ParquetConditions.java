@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParquetConditions extends PushedConditions<FilterPredicate> {
   private final Map<Integer, FileColumn> storedColumnsByOutputIndex = new HashMap<>();
+
+  /** The time zone and the calendar in which the file's writer stored dates and timestamps. */
   private final WriterTimeRules timeRules;
+
   private final boolean equalityOnly;
 
   private ParquetConditions(
@@ -70,8 +73,8 @@ final class ParquetConditions extends PushedConditions<FilterPredicate> {
   /**
    * Translates only the equality and IN conditions. The result is meant to be checked against
    * dictionaries and Bloom filters, which cost extra reads and help only with these two kinds of
-   * condition. For other conditions, the minimum and maximum values in the footer are just as
-   * useful and need no further reads.
+   * condition. For other conditions, the minimum and maximum in the footer skip just as many row
+   * groups, and need no further reads.
    */
   static @Nullable FilterPredicate ofEqualities(
       ScanSpec scan, List<FileColumn> stored, WriterTimeRules times) {

@@ -21,9 +21,10 @@ import org.apache.parquet.schema.PrimitiveType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the conversion from a file column's type to the table's type. As in Hive, a value that the
- * table's type cannot hold becomes NULL, and unrelated types cannot be converted. Conversions are
- * not thread-safe and may modify the arrays of their input vectors.
+ * Finds the conversion from the type of a column in a Parquet file to the column's type in the
+ * table. As in Hive, a value that the table's type cannot hold becomes NULL, and unrelated types
+ * cannot be converted. Conversions are not thread-safe and may modify the arrays of their input
+ * vectors.
  */
 final class ParquetConversions {
   private ParquetConversions() {}
@@ -82,7 +83,7 @@ final class ParquetConversions {
         && to.physical() == from.physical()) {
       return UnaryOperator.identity();
     }
-    // Treats FLOAT as DOUBLE, so that a conversion to DECIMAL uses the exact value instead of the
+    // Treat FLOAT as DOUBLE, so that a conversion to DECIMAL uses the exact value instead of the
     // shortest decimal string of the FLOAT.
     return cast(fileType.kind() == TypeKind.FLOAT ? DataType.DOUBLE : fileType, tableType);
   }
@@ -169,7 +170,7 @@ final class ParquetConversions {
     return new DoubleVector(vector.size(), nulls, values);
   }
 
-  /** Removes trailing zeros from decimals that were converted to text. */
+  /** Removes the trailing zeros of the fraction from decimals that were converted to text. */
   private static FlatVector stripTrailingZeros(BytesVector vector) {
     byte[] data = vector.data();
     int[] lengths = vector.lengths();

@@ -7,8 +7,8 @@ import org.apache.parquet.io.InputFile;
 import org.apache.parquet.io.SeekableInputStream;
 
 /**
- * An open file of known length. The Parquet library and Nyala's page readers share one input stream
- * for the file, but never use the stream at the same time.
+ * An open Parquet file of known length. The Parquet library and Nyala's page readers share one
+ * input stream for the file, but never use the stream at the same time.
  */
 final class ParquetInput implements InputFile {
   private final FSDataInputStream file;

@@ -22,9 +22,10 @@ import org.apache.parquet.filter2.columnindex.RowRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns the rows of a split as batches. I/O threads call this class to read the encoded pages.
- * Decoding is lazy: the thread that first uses a column decompresses and decodes that column. If a
- * filter rejects all rows of a batch, the batch's other columns are thus never decoded.
+ * Returns the rows of a split of a Parquet file as batches. I/O threads call this class to read the
+ * encoded pages. Decoding is lazy: the thread that first uses a column decompresses and decodes
+ * that column. If a filter rejects all rows of a batch, the batch's other columns are thus never
+ * decoded.
  *
  * <p>The consumer may still be decoding the most recently returned batch while an I/O thread
  * prepares the next batch. This is safe because only the consumer uses the decoders of a row group.

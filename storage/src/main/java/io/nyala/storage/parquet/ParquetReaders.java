@@ -35,7 +35,8 @@ import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens readers for Parquet splits. A row group belongs to the split that contains its midpoint.
+ * Opens readers for splits, which are byte ranges of Parquet files. A row group belongs to the
+ * split that contains its midpoint.
  */
 public final class ParquetReaders {
   private static final int BLOOM_FILTER_BLOCK_BYTES = 32;
@@ -115,7 +116,7 @@ public final class ParquetReaders {
     }
   }
 
-  /** Returns the number of rows of a whole file. */
+  /** Returns the number of rows in the split's whole file, not only in the split's byte range. */
   public static long countRows(FileSystem fileSystem, Split split) throws IOException {
     try (FSDataInputStream stream = fileSystem.open(new Path(split.path()))) {
       ParquetInput input = new ParquetInput(stream, split.path(), split.fileLength());
@@ -300,6 +301,7 @@ public final class ParquetReaders {
         ErrorCode.NOT_SUPPORTED,
         "File "
             + split.path()
-            + " uses Parquet encryption, which is not supported. Rewrite the file without Parquet encryption, and use an HDFS encryption zone instead");
+            + " uses Parquet encryption, which is not supported. Rewrite the file without Parquet"
+            + " encryption, and use an HDFS encryption zone instead");
   }
 }

@@ -11,7 +11,7 @@ import org.apache.parquet.column.ParquetProperties;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
 
 /**
- * The settings for writing a file. They come from the table's properties ({@code
+ * The settings for writing a Parquet file. They come from the table's properties ({@code
  * parquet.compression}, {@code parquet.block.size}, {@code parquet.page.size}, {@code
  * parquet.enable.dictionary}, {@code parquet.bloom.filter.enabled}) or, if these are not set, from
  * the server's configuration.
@@ -92,7 +92,7 @@ record ParquetSettings(
         return value;
       }
     } catch (NumberFormatException e) {
-      // reported below like any other invalid size
+      // The error is thrown below, as for any other invalid value.
     }
     String unit = key.startsWith(BLOOM_FILTER_DISTINCT_VALUES_PREFIX) ? "distinct values" : "bytes";
     throw invalidPropertyError(key, text, "a positive number of " + unit);

@@ -28,9 +28,9 @@ import org.apache.parquet.internal.filter2.columnindex.ColumnIndexFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the pages of one row group. The row group is read in several sections of rows if its pages
- * are too large for the query's memory. Reading in sections requires the file to have an offset
- * index, which locates the pages. Dictionaries are read again for each section.
+ * Reads the pages of one row group of a Parquet file. The row group is read in several sections of
+ * rows if its pages are too large for the query's memory. Reading in sections requires the file to
+ * have an offset index, which locates the pages. Dictionaries are read again for each section.
  *
  * <p>Nested columns are read completely with the first section, because their row boundaries are
  * unknown until their pages are decoded. Columns that an earlier reader has cached in decoded form
@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowGroupReader {
   /**
-   * Smallest number of rows in a section. Fewer rows would hardly need less memory, as at least one
-   * page of each column must be read.
+   * Smallest number of rows in a section. A smaller section would save little memory, because at
+   * least one page of each column must be read.
    */
   private static final long MIN_SECTION_ROWS = 4096;
 

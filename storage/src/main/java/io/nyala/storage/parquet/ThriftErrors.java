@@ -4,7 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 
 /**
- * Distinguishes damaged files from storage failures. The Parquet library reports both as
+ * Distinguishes damaged Parquet files from storage failures. The Parquet library reports both as
  * IOException when it reads page headers.
  */
 final class ThriftErrors {

@@ -5,12 +5,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the known faults in the statistics of a Parquet file. The faults depend on the writer,
- * which is the program that wrote the file. Faulty statistics are ignored, because a reader that
- * trusted them would skip matching rows.
+ * Describes the known bugs in the statistics of a Parquet file. The bugs depend on the writer,
+ * which is the program that wrote the file. The affected statistics are ignored, because a reader
+ * that trusted them would skip matching rows.
  *
  * <table>
- * <caption>Known faults of writers</caption>
+ * <caption>Known bugs of Parquet writers</caption>
  * <tr><th>writer</th><th>what is wrong</th></tr>
  * <tr><td>parquet-mr before 1.10, parquet-cpp, Arrow C++ before 6</td>
  * <td>the count of NULLs is too low (apache/doris#67573)</td></tr>
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>The numbers after # refer to the projects' GitHub trackers. Old versions of parquet-mr also
- * wrote corrupt string bounds (PARQUET-251). That fault is not listed, because the Parquet library
+ * wrote corrupt string bounds (PARQUET-251). That bug is not listed, because the Parquet library
  * itself ignores those bounds.
  *
  * @param nullCountsTooLow whether the counts of NULLs are too low
@@ -42,7 +42,7 @@ record WriterFaults(
       Pattern.compile("(.*?)(?:\\s+version\\s+(?:v?(\\d+)(?:\\.(\\d+))?)?.*)?", Pattern.DOTALL);
 
   /**
-   * Returns the faults of a writer.
+   * Returns the known bugs of a writer.
    *
    * @param createdBy the {@code created_by} string of the file, null if there is none
    */

@@ -20,12 +20,12 @@ import org.apache.parquet.schema.PrimitiveType;
  * Describes the time zone and the calendar that a file's writer used for dates and timestamps. Both
  * are derived from the file's metadata by Hive's rules.
  *
- * <p>Hive converts INT96 timestamps from the writer's time zone to instants, and stores the name of
- * that zone in the file. To read a file that names no zone, Hive assumes the zone of its server,
- * whereas Nyala assumes UTC. Hive writes timestamps before 1582 in the Julian calendar. Values of
- * type DATE before 1582 are Julian too, unless the file's metadata marks them as proleptic
- * Gregorian. Old versions of Spark also used the Julian calendar, and can be recognized by the
- * file's metadata.
+ * <p>When Hive writes INT96 timestamps, it converts them from local times in its time zone to
+ * instants, and stores the name of that zone in the file. To read a file that names no zone, Hive
+ * assumes the zone of its server, whereas Nyala assumes UTC. Hive writes timestamps before 1582 in
+ * the Julian calendar. Values of type DATE before 1582 are Julian too, unless the file's metadata
+ * marks them as proleptic Gregorian. Old versions of Spark also used the Julian calendar, and can
+ * be recognized by the file's metadata.
  *
  * @param zone time zone of the writer
  * @param int96Convention how INT96 timestamps were written

@@ -39,10 +39,9 @@ public final class BucketFileNames {
   }
 
   /**
-   * Returns whether, judging by the table's metadata alone, the bucket numbers in file names can be
-   * trusted. The table must have Hive's bucketing version 2 and must not be written by Spark, which
-   * uses another hash function. Also, the table's buckets must not have been altered after files
-   * were written.
+   * Returns whether the table's metadata allows trusting the bucket numbers in file names. The
+   * table must have Hive's bucketing version 2 and must not be written by Spark, which uses another
+   * hash function. Also, the table's buckets must not have been altered after files were written.
    */
   public static boolean hasReliableBucketing(TableSnapshot table) {
     return table.buckets().isPresent()

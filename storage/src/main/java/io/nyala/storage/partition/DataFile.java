@@ -57,8 +57,8 @@ public record DataFile(
   }
 
   /**
-   * Returns whether a file name is hidden. As in Hive, names that start with an underscore or a dot
-   * are not data.
+   * Returns whether a file name is hidden. As in Hive, a file whose name starts with an underscore
+   * or a dot holds no table data.
    */
   public static boolean isHidden(String name) {
     return name.startsWith("_") || name.startsWith(".");

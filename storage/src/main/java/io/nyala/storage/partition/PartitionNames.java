@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and parses the names of partitions, {@code key=value/key=value}. Values are escaped as
- * Hive escapes directory names.
+ * Builds and parses the names of partitions, which have the form {@code key=value/key=value}.
+ * Values are escaped as Hive escapes directory names.
  */
 public final class PartitionNames {
   /** The partition value that represents NULL and the empty string in directory names. */

@@ -28,7 +28,7 @@ public abstract class PushedConditions<P> {
     this.scanColumns = scanColumns;
   }
 
-  /** How a column compares with a literal. */
+  /** The operator of a comparison between a column and a literal. */
   public enum Comparison {
     EQUAL,
     LESS,

@@ -46,7 +46,8 @@ final class BinaryCellReader {
   private final TimestampHolder timestamp = new TimestampHolder();
 
   /**
-   * Decodes a column.
+   * Decodes the cells of one column into a vector. {@code starts} and {@code lengths} give the byte
+   * range of each cell in {@code data}.
    *
    * @throws DamagedRecordException if the bytes are not a valid value of the type
    */

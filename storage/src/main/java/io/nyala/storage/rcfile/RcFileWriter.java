@@ -127,7 +127,7 @@ public final class RcFileWriter implements FileWriter {
   public void write(ColumnView[] columns, int[] rowNumbers, int count) throws IOException {
     for (int i = 0; i < count; i++) {
       for (int c = 0; c < columnBuffers.length; c++) {
-        // Counts one extra byte for each value, so that a row group that contains only NULLs also
+        // Count one extra byte for each value, so that a row group that contains only NULLs also
         // reaches the size limit.
         bytesInGroup +=
             1 + columnBuffers[c].add(columns[c].values(), columns[c].position(rowNumbers[i]));
@@ -180,7 +180,7 @@ public final class RcFileWriter implements FileWriter {
 
   @Override
   public long bufferBytes() {
-    // Counts the row group twice, because compression makes a copy of it.
+    // Count the row group twice, because compression makes a copy of it.
     long bytes = bytesInGroup;
     for (BufferedCells column : columnBuffers) {
       bytes += (long) column.values.array().length + column.lengths.array().length;

@@ -17,9 +17,10 @@ import org.apache.hadoop.security.ProviderUtils;
 import org.apache.hadoop.security.alias.AbstractJavaKeyStoreProvider;
 
 /**
- * Reads passwords from Hadoop credential stores, which {@code hadoop credential create} writes. A
- * store must be a JCEKS key store file. It must be in a file system that SQL statements are allowed
- * to use, such as HDFS. Files on the server's own disk are refused. Thread-safe.
+ * Reads passwords from Hadoop credential stores, which are the files that {@code hadoop credential
+ * create} writes. A store must be a JCEKS key store file. It must be in a file system that SQL
+ * statements are allowed to use, such as HDFS. Files on the server's own disk are refused.
+ * Thread-safe.
  */
 public final class CredentialStores {
   private static final Pattern STORE_URL =

@@ -26,7 +26,10 @@ import java.util.Map;
 public interface RemoteHandler extends AutoCloseable {
   RemoteKind kind();
 
-  /** Returns the class names that Hive stores in the metastore for this kind of table. */
+  /**
+   * Returns the class names of the input format, output format and SerDe that Hive stores in the
+   * metastore for this kind of table.
+   */
   StorageFormat format();
 
   /**
@@ -40,7 +43,8 @@ public interface RemoteHandler extends AutoCloseable {
    * Validates and completes the definition of a table that CREATE TABLE or ALTER TABLE is about to
    * store.
    *
-   * @param table the definition without metadata columns; has no columns if CREATE TABLE lists none
+   * @param table the definition without metadata columns, such as Kafka's {@code __offset}; it has
+   *     no columns if CREATE TABLE lists none
    * @return the definition for CREATE TABLE to store, with default properties and derived columns.
    *     The result must name the same {@link #resources} as {@code table}
    */

@@ -7,7 +7,8 @@ import java.util.Map;
  *
  * @param name identifies the part in messages. The name also determines which executor reads the
  *     part
- * @param estimatedBytes the approximate size, by which parts are balanced between executors
+ * @param estimatedBytes the approximate size of the part, which is used to balance the parts among
+ *     executors
  * @param details settings that tell the reader which rows to read, such as a range of Kafka offsets
  */
 public record RemotePart(String name, long estimatedBytes, Map<String, String> details) {

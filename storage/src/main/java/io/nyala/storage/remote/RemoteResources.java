@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param servers the servers to which Nyala connects, each as {@code scheme://host:port} in lower
  *     case. Each must be in the administrator's list of allowed servers
- * @param dataUrls the URLs by which access policies name the data, such as {@code
+ * @param dataUrls the URLs that identify the table's data in access policies, such as {@code
  *     kafka://host:9092/topic}. Reading the table requires the READ privilege on each URL, and
  *     writing requires the WRITE privilege
  * @param credentialStores the URLs of the credential stores that hold the table's passwords, such

@@ -15,8 +15,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a blocking {@link RemoteWriter} into a sink. The calls run one after another on an I/O
- * thread. A task without rows opens no writer.
+ * Adapts a blocking {@link RemoteWriter} to the non-blocking {@link BatchSink} interface. The
+ * writer's calls, called steps here, run one after another on an I/O thread. A task without rows
+ * opens no writer.
  */
 final class RemoteSink implements BatchSink {
   /** A blocking call, such as opening the writer or writing one batch. */

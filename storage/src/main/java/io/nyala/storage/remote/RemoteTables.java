@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Coordinators and executors each have one instance. Thread-safe.
  */
 public final class RemoteTables implements AutoCloseable {
-  /** What SHOW and DESCRIBE print in place of a secret. */
+  /** The text that SHOW and DESCRIBE print in place of a secret. */
   public static final String HIDDEN_VALUE = "********";
 
   /**

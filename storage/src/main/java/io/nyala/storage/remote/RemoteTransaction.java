@@ -21,8 +21,8 @@ public interface RemoteTransaction {
   void commit(List<RemoteReport> reports);
 
   /**
-   * Discards everything that is not committed. Always called last, also after a commit. Never
-   * throws.
+   * Discards everything that is not committed. This method is always called last, even after a
+   * commit. Never throws.
    */
   void end();
 }

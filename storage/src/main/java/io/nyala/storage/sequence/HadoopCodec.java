@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The compression codecs that a file header can specify by the name of a Hadoop class. Nyala
- * implements the codecs itself and never loads these classes, for two reasons. The content of a
- * file must not decide which code runs, and some of the classes need native libraries.
+ * The compression codecs that the header of a sequence file or RC file can specify, by the name of
+ * a Hadoop class. Nyala implements the codecs itself and never loads these classes, for two
+ * reasons. The content of a file must not decide which code runs, and some of the classes need
+ * native libraries.
  */
 public enum HadoopCodec {
   ZLIB("org.apache.hadoop.io.compress.DefaultCodec", "org.apache.hadoop.io.compress.DeflateCodec"),

@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.apache.hadoop.fs.FSDataOutputStream;
 
 /**
- * Writes the records of a sequence file as Hive does: with empty keys of the type BytesWritable,
- * and rows as values of the type Text. Not thread-safe.
+ * Writes the records of a sequence file as Hive does. Each key is an empty BytesWritable, and each
+ * value is a Text that holds one row. Not thread-safe.
  */
 public final class SequenceRecordWriter {
   /** Size of an empty key, which consists only of its length field. */

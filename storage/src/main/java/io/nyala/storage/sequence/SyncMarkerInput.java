@@ -329,7 +329,10 @@ public final class SyncMarkerInput implements Closeable {
     return BUFFER_BYTES + (long) compressedBytes.array().length;
   }
 
-  /** Returns the error for damage in the current record, with the name of the file. */
+  /**
+   * Returns the error for a damaged header or record. The message names the file and the offset of
+   * the current record.
+   */
   public NyalaException damagedFileError(DamagedRecordException cause) {
     String place = recordOffset == 0 ? "header" : "record or block at offset " + recordOffset;
     return new NyalaException(

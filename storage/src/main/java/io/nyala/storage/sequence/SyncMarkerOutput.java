@@ -70,7 +70,7 @@ public final class SyncMarkerOutput {
     writeMarkerId();
   }
 
-  /** Appends data to a target, compressed if the file has a codec. */
+  /** Appends {@code data} to {@code target}. The data is compressed if the file has a codec. */
   public void appendCompressed(ByteOutputBuffer data, ByteOutputBuffer target) throws IOException {
     if (compressor == null) {
       target.write(data);

@@ -18,9 +18,10 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Assigns rows to the files of a full ACID table, in which every row has a key (ROW__ID). The
- * writes of one transaction are distinguished by their statement IDs. Each pair of a bucket and a
- * statement ID has a number, which is called a slot. A partition gets at most one output file for
- * each slot. A second file would repeat row keys, because each file numbers its rows from 0.
+ * writes of one transaction are distinguished by their statement IDs. A slot is a number that
+ * identifies one combination of a bucket and a statement ID. A partition gets at most one output
+ * file for each slot. A second file would repeat row keys, because each file numbers its rows from
+ * 0.
  *
  * <p>An INSERT uses one statement ID. UPDATE, DELETE and MERGE use three consecutive IDs, for:
  *
@@ -134,7 +135,8 @@ final class AcidFileLayout implements FileLayout {
     }
     if (partition == lastPartition && order < 0) {
       throw new IllegalStateException(
-          "The rows of an UPDATE, DELETE or MERGE must arrive sorted by ROW__ID, but a row is out of order");
+          "The rows of an UPDATE, DELETE or MERGE must arrive sorted by ROW__ID, but a row is out"
+              + " of order");
     }
     lastPartition = partition;
     lastWriteId = writeId;

@@ -13,7 +13,10 @@ import io.nyala.storage.format.ColumnView;
 import java.util.Arrays;
 import java.util.List;
 
-/** Computes Hive's bucket number of each row, for bucketing version 2. Not thread-safe. */
+/**
+ * Computes the bucket number of each row with the hash function of Hive's bucketing version 2. Not
+ * thread-safe.
+ */
 public final class BucketNumbers {
   private final List<DataType> bucketColumnTypes;
   private final int bucketCount;

@@ -181,7 +181,7 @@ final class FileCompletions {
   }
 
   /**
-   * Returns all completed files. Called after the future of {@link #close} has completed.
+   * Returns all completed files. Call this method after the future of {@link #close} has completed.
    *
    * @throws IOException the first exception that occurred while completing a file
    */

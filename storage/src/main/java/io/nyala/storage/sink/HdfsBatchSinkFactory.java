@@ -75,7 +75,7 @@ public final class HdfsBatchSinkFactory implements BatchSinkFactory {
     // file's final path
     // from
     // its staged path. The files of an insert-only table belong in a delta directory, but their
-    // staged paths do not contain that directory. The upload would thus put the file beside the
+    // staged paths do not contain that directory. The upload would thus put the file outside of the
     // delta directory, where readers would treat it as committed.
     boolean isInsertOnly =
         TransactionalType.of(write.tableParameters()) == TransactionalType.INSERT_ONLY;

@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes rows to files in a staging directory that belongs to this sink. The sink keeps one open
- * file for each partition and slot. A slot distinguishes the files that are open in one partition;
- * for example, each bucket is a slot.
+ * The table writer of one task. Writes rows to files in a staging directory that belongs to this
+ * sink. The sink keeps one open file for each partition and slot. A slot distinguishes the files
+ * that are open in one partition; for example, each bucket is a slot.
  *
  * <p>If there are too many open files, the least recently written file is completed (flushed and
  * closed). If more rows arrive for that partition and slot, a new file is started. If the file
@@ -330,8 +330,8 @@ final class StagingSink implements BatchSink {
       long fileKey, int partition, int slot, Path path, String fileName, FileWriter writer) {}
 
   /**
-   * Completes a file. Does so in the background if {@code background} is true and not too many
-   * files are being completed already.
+   * Completes a file. The work runs in the background if {@code background} is true and fewer than
+   * {@link #MAX_CONCURRENT_COMPLETIONS} files are pending; otherwise it runs on the calling thread.
    */
   private void completeFile(long fileKey, boolean background) throws IOException {
     OpenFile file = openFiles.remove(fileKey);

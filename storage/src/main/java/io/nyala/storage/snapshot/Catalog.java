@@ -10,8 +10,8 @@ import io.nyala.storage.metastore.statistics.StatisticsStore;
 import java.util.concurrent.Executor;
 
 /**
- * The catalog services that all queries of a coordinator share: the metastore's cache, cached file
- * listings and the commit log. Thread-safe.
+ * The catalog services that all queries of a coordinator share: the cache of metastore objects, the
+ * cached file listings, and the commit log, which records unfinished commits. Thread-safe.
  *
  * @param iceberg reads the metadata of Iceberg tables
  * @param readerTransactions provides the metastore transactions under which queries read
@@ -44,7 +44,7 @@ public record Catalog(
   /**
    * Creates an empty snapshot for one statement. The snapshot lists files as the given HDFS user.
    *
-   * @param hdfsUser empty for the service's own user
+   * @param hdfsUser the user to impersonate; empty for the user that Nyala itself runs as
    */
   public QuerySnapshot openSnapshot(TemporaryNames temporaryNames, String hdfsUser) {
     return new QuerySnapshot(this, temporaryNames, hdfsUser);
@@ -72,8 +72,8 @@ public record Catalog(
 
   /**
    * Makes later snapshots see everything that any process committed before this call. If a session
-   * moves here from another coordinator, this call ensures that the session sees its own last
-   * write. Does not block.
+   * moves to this coordinator from another one, this call ensures that the session sees its own
+   * last write. Does not block.
    */
   public void catchUp() {
     metastore.catchUp();

@@ -66,7 +66,10 @@ public final class FileListings {
   private final TransactionalListings transactionalListings;
   private final Object lock = new Object();
 
-  /** Listings from before this {@link System#nanoTime} must be revalidated, whatever their age. */
+  /**
+   * A listing that was made before this {@link System#nanoTime} must be revalidated, even within
+   * its freshness period.
+   */
   private volatile long revalidateBeforeNanos = System.nanoTime();
 
   // guarded by lock; ordered from the least to the most recently used

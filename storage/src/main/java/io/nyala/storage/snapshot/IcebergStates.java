@@ -122,7 +122,7 @@ final class IcebergStates {
   }
 
   /**
-   * Returns the files of a scan.
+   * Returns the files that a scan must read.
    *
    * @param scannedTable the table in the state for which the scan was planned. The plan may come
    *     from an earlier query

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * The catalog and the files as one query sees them. The first lookup of a table and the first
  * listing of a directory are pinned: later calls return the same result. If a reader throws
  * STALE_SNAPSHOT, the query calls {@link #invalidate} and is planned again with a new snapshot.
- * Used by one thread at a time; blocks on metastore and NameNode.
+ * Used by one thread at a time; blocks on the metastore and the NameNode.
  */
 public final class QuerySnapshot implements CatalogSnapshot {
   private static final int MAX_LISTING_ATTEMPTS = 10;
@@ -284,9 +284,9 @@ public final class QuerySnapshot implements CatalogSnapshot {
   /**
    * {@inheritDoc}
    *
-   * <p>Returns no views under impersonation, where HDFS checks the user's own file permissions. If
-   * a query were rewritten to use a view, HDFS would check only the permissions of the view's
-   * files. Those may differ from the permissions of the queried tables' files.
+   * <p>Returns no materialized views under impersonation, where HDFS checks the user's own file
+   * permissions. If a query were rewritten to use a view, HDFS would check only the permissions of
+   * the view's files. Those may differ from the permissions of the queried tables' files.
    */
   @Override
   public Map<TableName, Set<TableName>> materializedViews() {
@@ -296,11 +296,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   /**
    * {@inheritDoc}
    *
-   * <p>The view stores two digests: one of its own files, and one of the files of its source
-   * tables. The first digest must always match the files that this snapshot sees. The second digest
-   * must match only if the last rebuild is older than {@code tolerance}. A view is therefore not up
-   * to date if rows were added to it outside of a rebuild, or if the digests of its latest rebuild
-   * have not been stored yet.
+   * <p>A materialized view stores two digests: one of its own files, and one of the files of its
+   * source tables. The first digest must always match the files that this snapshot sees. The second
+   * digest must match only if the last rebuild is older than {@code tolerance}. A view is therefore
+   * not up to date if rows were added to it outside of a rebuild, or if the digests of its latest
+   * rebuild have not been stored yet.
    */
   @Override
   public boolean isViewUpToDate(TableSnapshot view, Duration tolerance) {
@@ -564,10 +564,11 @@ public final class QuerySnapshot implements CatalogSnapshot {
   }
 
   /**
-   * Checks that the table's security tags have not changed since this query first looked up the
-   * table. Access was checked against the tags of that first lookup. A write of sensitive data adds
-   * tags to the table before the new files become visible. If the tags have changed, the listing
-   * may therefore contain files that the user must not read.
+   * Checks that the table's security tags, the labels that access policies refer to, have not
+   * changed since this query first looked up the table. Access was checked against the tags of that
+   * first lookup. A write of sensitive data adds tags to the table before the new files become
+   * visible. If the tags have changed, the listing may therefore contain files that the user must
+   * not read.
    *
    * @param current supplies table parameters that are at least as recent as the file listing, or
    *     null if the table does not exist any more
@@ -638,7 +639,8 @@ public final class QuerySnapshot implements CatalogSnapshot {
         ErrorCode.STALE_SNAPSHOT,
         "Table "
             + table.name()
-            + " cannot be read, because concurrent writes changed it during each attempt to list its"
+            + " cannot be read, because concurrent writes changed it during each attempt to list"
+            + " its"
             + " files; try again");
   }
 

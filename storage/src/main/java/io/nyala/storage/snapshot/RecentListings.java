@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the files that recent queries saw in directories. Later queries can use these file lists
- * without listing the directories again, which helps a series of small queries. A cached list is
- * not used after a commit to its directory has started, made progress or finished. An entry expires
- * after the configured period ({@code nyala.catalog.listing.freshness}). All entries are removed
- * when this process changes any table. Thread-safe.
+ * without listing the directories again, which speeds up a series of small queries. A cached list
+ * is not used after a commit to its directory has started, made progress or finished. An entry
+ * expires after the configured period ({@code nyala.catalog.listing.freshness}). All entries are
+ * removed when this process changes any table. Thread-safe.
  */
 final class RecentListings {
   private static final int MAX_DIRECTORIES = 10_000;

@@ -22,9 +22,9 @@ import java.util.TreeSet;
 
 /**
  * Computes a digest of everything that determines the contents of a set of tables: columns,
- * formats, partitions and files. Two snapshots with the same digest give the same rows. The digest
- * covers the inode, length and modification time of each file. It therefore changes even if a
- * program writes files without informing the metastore.
+ * formats, partitions and files. If two query snapshots have the same digest, the tables have the
+ * same rows in both. The digest covers the inode, length and modification time of each file. It
+ * therefore changes even if a program writes files without informing the metastore.
  */
 final class TableDigest {
   /**

@@ -19,8 +19,9 @@ import java.util.Optional;
  *
  * <p>Files are listed under an open metastore transaction. While that transaction is open, the
  * metastore does not delete the listed files. After the transaction ends, the metastore may delete
- * the files that a compaction has replaced. An entry is therefore used only while its transaction
- * is open. Thread-safe; listing blocks until the NameNode answers.
+ * the files that a compaction has replaced. A cache entry is therefore used only while the
+ * transaction under which it was listed is open. Thread-safe; listing blocks until the NameNode
+ * answers.
  */
 final class TransactionalListings {
   /**

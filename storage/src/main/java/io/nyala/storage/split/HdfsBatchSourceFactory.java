@@ -44,7 +44,7 @@ import org.apache.hadoop.hdfs.client.HdfsDataInputStream;
 
 /**
  * Opens readers for files of every supported format. A process creates one factory. {@link
- * #actingAs} derives factories for other users, which share its caches.
+ * #actingAs} derives factories for other users, and these share the caches of the first factory.
  */
 public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   /** The cache of deleted row ids may use at most 1/32 of the maximum heap size. */
@@ -60,7 +60,7 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
   private final String hdfsUser;
 
   /**
-   * Creates a factory for the service's own user.
+   * Creates a factory that reads files as the user that Nyala itself runs as.
    *
    * @param executor a bounded thread pool for blocking HDFS calls
    */
@@ -154,7 +154,8 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
         && scan.outputColumns().stream().anyMatch(ScanColumn::dependsOnRowPosition)) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "The virtual columns for row position and row lineage cannot be read from an Iceberg metadata table."
+          "The virtual columns for row position and row lineage cannot be read from an Iceberg"
+              + " metadata table."
               + " Remove these columns from the query");
     }
     AtomicLong cachedBytes = new AtomicLong();
@@ -264,7 +265,8 @@ public final class HdfsBatchSourceFactory implements BatchSourceFactory {
           VirtualColumn.BLOCK__OFFSET__INSIDE__FILE
               + " is not supported for files with the input format "
               + split.storage().inputFormat()
-              + ". This virtual column holds the byte offset of a line, and only text files have lines");
+              + ". This virtual column holds the byte offset of a line, and only text files have"
+              + " lines");
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates splits that carry their rows with them, as lines of text. Used for tables whose rows are
- * in memory and not in files, such as system tables.
+ * Creates splits that contain their rows, as lines of text, instead of referring to a file. Used
+ * for tables whose rows are in memory and not in files, such as system tables.
  */
 final class InlineRows {
   /** The SerDe property in which a split carries its lines. */

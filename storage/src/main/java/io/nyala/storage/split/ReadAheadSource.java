@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a blocking reader into a non-blocking source. Batches are read on an I/O executor, one
- * batch ahead of the consumer. If the reader can produce the next batch without I/O, the consumer's
- * thread reads that batch instead.
+ * Adapts a blocking {@link FileReader} to the non-blocking {@link BatchSource} interface. Batches
+ * are read on an I/O executor, one batch ahead of the consumer. If the reader can produce the next
+ * batch without I/O, the consumer's thread reads that batch instead.
  *
  * <p>The source adds constant columns for partition keys and for other values that are the same in
  * all rows of a file. The source reserves memory in its {@link SourceContext} for the reader's
@@ -286,7 +286,7 @@ final class ReadAheadSource implements BatchSource {
       buffered = open != null && open.isNextBatchBuffered();
     }
     if (buffered) {
-      readNextBatch(); // switching to another thread would cost more than reading the batch here
+      readNextBatch(); // A thread switch would cost more than this read.
     } else {
       executor.execute(this::readNextBatch);
     }

@@ -34,10 +34,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Divides the files that a query sees in a table into splits (byte ranges). The same snapshot gives
- * the same splits in the same order. A line of text or an ORC stripe belongs to the split in which
- * it starts. A Parquet row group belongs to the split that contains its midpoint. Stateless,
- * thread-safe.
+ * Divides the files that a query sees in a table into splits (byte ranges). For the same query
+ * snapshot, the planner always returns the same splits in the same order. A line of text or an ORC
+ * stripe belongs to the split in which it starts. A Parquet row group belongs to the split that
+ * contains its midpoint. Stateless, thread-safe.
  */
 public final class SplitPlanner {
   /**
@@ -113,8 +113,8 @@ public final class SplitPlanner {
   }
 
   /**
-   * Plans the splits of a system table. System tables are not part of the query's snapshot, so two
-   * calls may give different rows.
+   * Plans the splits of a system table. The rows of system tables are not pinned by the query's
+   * snapshot, so two calls may return different rows.
    */
   public Plan planSystemTable(
       QuerySnapshot snapshot,

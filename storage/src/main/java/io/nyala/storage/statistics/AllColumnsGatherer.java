@@ -22,7 +22,8 @@ final class AllColumnsGatherer {
   private final List<@Nullable ColumnGatherer> gatherers = new ArrayList<>();
 
   /**
-   * One entry for each column; empty unless Iceberg's sketches of distinct values are requested.
+   * One entry for each column; empty unless theta sketches, which Iceberg uses to estimate distinct
+   * values, are requested.
    */
   private final List<ThetaGatherer> thetaGatherers = new ArrayList<>();
 

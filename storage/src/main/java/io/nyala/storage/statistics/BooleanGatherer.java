@@ -3,7 +3,7 @@ package io.nyala.storage.statistics;
 import io.nyala.spi.vector.FlatVector;
 import io.nyala.spi.vector.LongVector;
 
-/** Gathers statistics of BOOLEAN: counts TRUE and FALSE. */
+/** Gathers the statistics of a BOOLEAN column by counting its TRUE and FALSE values. */
 final class BooleanGatherer extends ColumnGatherer {
   private long trueCount;
 

@@ -22,9 +22,9 @@ abstract class ColumnGatherer {
   final @Nullable QuantileSketch histogram;
 
   /**
-   * A small cache of the values that were recently added to {@link #distinctSketch}. Each value has
-   * one possible slot. Most columns repeat values, and a value that is found here need not be added
-   * to the sketch again.
+   * A small cache of the values that were recently added to {@link #distinctSketch}. The hash of a
+   * value determines the only slot in which the value can be stored. Most columns repeat values,
+   * and a value that is found here need not be added to the sketch again.
    */
   private final long[] recentValues = new long[1 << RECENT_VALUES_INDEX_BITS];
 
@@ -58,7 +58,10 @@ abstract class ColumnGatherer {
     };
   }
 
-  /** Counts non-NULL values and passes them to {@link #gather}. */
+  /**
+   * Adds the non-NULL values at the first {@code count} positions: counts them, and passes them to
+   * {@link #gather}.
+   */
   final void add(FlatVector values, int[] positions, int count) {
     nonNullCount += count;
     gather(values, positions, count);

@@ -8,7 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Statistics of one column for a set of rows. Summaries of disjoint sets of rows can be merged.
+ * The statistics of one column for a set of rows, called a summary. Summaries of disjoint sets of
+ * rows can be merged.
  *
  * @param rowCount number of rows, including those with NULL
  * @param nullCount number of rows in which the column is NULL
@@ -86,9 +87,9 @@ public record ColumnSummary(
   }
 
   /**
-   * Returns whether a bound is missing although some values are not NULL, for example because a
-   * value is infinite. A merged summary must then have no bounds either, because the other
-   * summary's bounds might not cover these values.
+   * Returns whether the minimum or the maximum is missing although some values are not NULL, for
+   * example because a value is infinite. A merged summary must then have no bounds either, because
+   * the other summary's bounds might not cover these values.
    */
   private boolean hasValuesWithoutBounds() {
     return nullCount < rowCount && (low == null || high == null);

@@ -31,9 +31,9 @@ public final class DistinctSketch {
   private final int indexBits;
 
   /**
-   * A 1 bit that stops the counting of zeros in {@link #add}. That method shifts the index bits out
-   * of a hash, and counts the trailing zeros of the remaining bits. The sentinel is placed just
-   * above the remaining bits, so the count ends there even if they are all zero.
+   * A single set bit that ends the count of trailing zeros in {@link #add}. That method shifts the
+   * index bits out of a hash, and counts the trailing zeros of the remaining bits. The sentinel is
+   * placed just above the remaining bits, so the count ends there even if they are all zero.
    */
   private final long sentinelBit;
 
@@ -143,7 +143,7 @@ public final class DistinctSketch {
     return sorted;
   }
 
-  /** Returns one value per register. Only for a dense sketch. */
+  /** Returns the value of each register; an empty array for a sparse sketch. */
   byte[] registers() {
     return denseRegisters;
   }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Gathers statistics for each partition that one task writes. Once the gatherers exceed their
- * memory limit, partitions that appear later get no statistics from this task. The missing
- * statistics are noticed later, when the results of all tasks are merged: the merged statistics
- * then cover fewer rows than were written. Not thread-safe.
+ * Gathers column statistics for each partition that one task writes. Once the gathered data exceeds
+ * the memory limit, partitions that appear later get no statistics from this task. The gap is
+ * detected when the results of all tasks are merged, because the merged statistics then cover fewer
+ * rows than were written. Not thread-safe.
  */
 public final class PartitionGatherers {
   private final List<Column> columns;

@@ -15,8 +15,8 @@ import java.util.Arrays;
  */
 public final class ThetaSketch {
   /**
-   * The sketch stores the hashes of the values in a set. When that set is full, only this many of
-   * the smallest hashes are kept. With this number, the standard error of the estimate is 1.6 %.
+   * The number of smallest hashes that the sketch keeps when its set of hashes is full. With this
+   * number, the standard error of the estimate is 1.6 %.
    */
   private static final int KEPT_HASHES = 4096;
 
@@ -49,8 +49,8 @@ public final class ThetaSketch {
   private int hashCount;
 
   /**
-   * The threshold after which the sketch is named. Hashes below this threshold are kept, and all
-   * others are dropped.
+   * The threshold that gives the theta sketch its name. Hashes below this threshold are kept, and
+   * all others are dropped.
    */
   private long theta = Long.MAX_VALUE;
 

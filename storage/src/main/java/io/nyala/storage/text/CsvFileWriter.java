@@ -12,8 +12,8 @@ import org.apache.hadoop.fs.Path;
  * Writes lines for OpenCSVSerde, whose columns are all STRING. Every value is quoted. NULL is
  * written as an empty field, which is read back as an empty string. Quote and escape characters in
  * a value are doubled, so that all readers return the original value. Hive's own writer does not
- * double these characters, so they get lost when a file that Hive wrote is read. If the table has
- * no quote character, values are written unchanged.
+ * double these characters, so readers lose them in files that Hive wrote. If the table has no quote
+ * character, values are written unchanged.
  */
 public final class CsvFileWriter extends LineFileWriter {
 

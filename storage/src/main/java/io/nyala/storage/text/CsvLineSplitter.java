@@ -7,8 +7,8 @@ import io.nyala.spi.error.NyalaException;
 /**
  * Splits lines into fields as OpenCSVSerde does. Separator, quote and escape characters come from
  * the serde's properties. Inside quotes, two quote characters stand for one. Line breaks inside a
- * field are not supported. A field without its closing quote is treated as missing. The values,
- * with their quotes removed, are copied into one array for each batch.
+ * field are not supported. A field without its closing quote is treated as missing. The unquoted
+ * values of each batch of lines are copied into one array.
  */
 final class CsvLineSplitter {
   private final byte separator;
@@ -28,7 +28,8 @@ final class CsvLineSplitter {
         || quote == escape && quote != 0) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "Invalid OpenCSVSerde properties: separatorChar, quoteChar and escapeChar must be different characters,"
+          "Invalid OpenCSVSerde properties: separatorChar, quoteChar and escapeChar must be"
+              + " different characters,"
               + " but they are '"
               + (char) separator
               + "', '"

@@ -3,10 +3,10 @@ package io.nyala.storage.text;
 import java.util.Arrays;
 
 /**
- * The byte ranges of the projected fields (the fields that the scan reads) in a batch of lines. The
- * projected fields are numbered from 0, and these numbers are called slots. Each slot has an array
- * of start positions and an array of lengths, both indexed by line. A length of -1 means that the
- * line does not have the field.
+ * The byte ranges of the projected fields (the fields that the scan reads) in a batch of delimited
+ * text lines. The projected fields are numbered from 0, and these numbers are called slots. Each
+ * slot has an array of start positions and an array of lengths, both indexed by line. A length of
+ * -1 means that the line does not have the field.
  */
 final class FieldRanges {
   /** Maps the index of a field in the line to its slot; -1 if the field is not projected. */

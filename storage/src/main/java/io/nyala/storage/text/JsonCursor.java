@@ -4,8 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A cursor over a JSON document in a byte array. It can skip a value without parsing it, so
- * unneeded values cost little. One instance is reused for many documents. Not thread-safe.
+ * A cursor over a JSON document in a byte array. The cursor can skip a value without parsing the
+ * value, so unneeded values cost little. One instance is reused for many documents. Not
+ * thread-safe.
  */
 final class JsonCursor {
   byte[] data = new byte[0];

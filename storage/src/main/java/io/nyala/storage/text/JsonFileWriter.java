@@ -130,7 +130,8 @@ public final class JsonFileWriter extends LineFileWriter {
     byte[] copy = Arrays.copyOfRange(bytes.data(), start, start + bytes.lengths()[position]);
     if (type instanceof DataType.CharType charType) {
       int characters = 0;
-      // Counts characters: every UTF-8 byte except a continuation byte (10xxxxxx) starts one.
+      // Count the characters: every UTF-8 byte except a continuation byte (10xxxxxx) starts a
+      // character.
       for (byte b : copy) {
         characters += (b & 0xc0) != 0x80 ? 1 : 0;
       }

@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses lines with one JSON object each, as Hive's JsonSerDe does. Members are found by name,
- * regardless of case. Unknown members are skipped, missing ones are NULL, and text after the object
- * is ignored. These SerDe properties are supported: {@code text.null.empty.line}, {@code
- * json.binary.format}, {@code json.stringify.complex.fields}, {@code timestamp.formats}.
+ * Parses lines with one JSON object each, as Hive's JsonSerDe does. The object's members are
+ * matched to columns by name, regardless of case. Unknown members are skipped, a column without a
+ * member is NULL, and text after the object is ignored. These SerDe properties are supported:
+ * {@code text.null.empty.line}, {@code json.binary.format}, {@code json.stringify.complex.fields},
+ * {@code timestamp.formats}.
  */
 final class JsonLineFormat implements LineFormat {
   private final List<DataType> columnTypes;

@@ -354,7 +354,7 @@ final class JsonValueParser {
     }
     byte[] decoded;
     try {
-      // Uses the same Base64 variant as JsonNode.binaryValue.
+      // Use the same Base64 variant as JsonNode.binaryValue.
       decoded = Base64Variants.getDefaultVariant().decode(currentText());
     } catch (IllegalArgumentException e) {
       throw cursor.malformedError("the value of a BINARY column is not valid Base64");

@@ -66,7 +66,7 @@ abstract class LineFileWriter implements FileWriter {
 
   @Override
   public final void flush() throws IOException {
-    lineOutput.flush(); // the buffer itself stays allocated
+    lineOutput.flush(); // The buffer stays allocated.
   }
 
   @Override

@@ -18,8 +18,8 @@ import org.apache.hadoop.fs.FSDataOutputStream;
  * in those places, so that readers skip no real row.
  *
  * <p>Sequence files are an exception. They never get header lines, and their readers treat only
- * empty records at the end as a footer. If the last real row is empty, a reader would mistake it
- * for the footer. Only in that case are filler records written.
+ * empty records at the end as a footer. Filler records are therefore written only if the last real
+ * row is empty, because a reader would otherwise mistake that row for the footer.
  */
 abstract class LineOutput {
   private static final int BUFFER_BYTES = 64 << 10;

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /**
- * Splits a stream into lines. It returns only the lines that start before the offset set by {@link
- * #setEndOffset}. As in Hadoop's text input, lines end with LF, CR or CR LF, unless the table has a
- * custom record delimiter.
+ * Splits a stream into lines. The scanner returns only the lines that start before the offset set
+ * by {@link #setEndOffset}. As in Hadoop's text input, lines end with LF, CR or CR LF, unless the
+ * table has a custom record delimiter.
  */
 public final class LineScanner implements LineSource {
   private final InputStream in;

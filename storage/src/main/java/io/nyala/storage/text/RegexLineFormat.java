@@ -194,12 +194,13 @@ final class RegexLineFormat implements LineFormat {
         throw e;
       }
       // The matcher's own error message reveals the length of the line. A column masking policy may
-      // forbid the user to learn that length, so throw an error without it.
+      // hide that length from the user, so throw an error without the length.
       throw new MalformedLineException(
           start,
           "the regular expression in "
               + REGEX_KEY
-              + " is too expensive to match against this line. Avoid nested repetitions such as (a+)+, and"
+              + " is too expensive to match against this line. Avoid nested repetitions such as"
+              + " (a+)+, and"
               + " use possessive quantifiers such as (?:a|b)*+");
     }
   }
@@ -220,7 +221,7 @@ final class RegexLineFormat implements LineFormat {
       @Nullable String group, DataType type, FlatVectorBuilder target, int row) {
     if (type.kind() == TypeKind.BOOLEAN) {
       target.setLong(
-          row, Boolean.parseBoolean(group) ? 1 : 0); // a missing group gives false, not NULL
+          row, Boolean.parseBoolean(group) ? 1 : 0); // A missing group gives false, not NULL.
       return true;
     }
     if (group == null) {

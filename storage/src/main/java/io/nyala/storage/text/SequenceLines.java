@@ -56,8 +56,8 @@ final class SequenceLines implements LineSource {
   }
 
   /**
-   * Returns -1, because a sequence file does not store its lines as continuous text, so they have
-   * no byte offset.
+   * Returns -1, because the lines of a sequence file are not stored as continuous text, and thus
+   * have no byte offset.
    */
   @Override
   public long offset(int position) {

@@ -96,9 +96,9 @@ public final class TextFiles {
   }
 
   /**
-   * Returns whether ranges of the file can be read independently. A file with a custom record
-   * delimiter is not split. A reader that starts in the middle of the file could not tell where a
-   * delimiter such as {@code ||} begins, for example within {@code |||}.
+   * Returns whether the file can be divided into byte ranges that are read independently. A file
+   * with a custom record delimiter is not split. A reader that starts in the middle of the file
+   * could not tell where a delimiter such as {@code ||} begins, for example within {@code |||}.
    */
   public static boolean isSplittable(
       String fileName, StorageFormat storage, Map<String, String> tableParameters) {

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the delimiters and value formats of a line, as set by the properties of
- * LazySimpleSerDe.
+ * Describes the delimiters and value formats of a line of delimited text, as set by the properties
+ * of LazySimpleSerDe.
  *
  * @param fieldDelimiter the bytes between fields for MultiDelimitSerDe; null for other serdes
  * @param separators the separator for each nesting depth. Index 0 separates fields, index 1 the

@@ -49,7 +49,7 @@ final class TextNumbers {
       return 0;
     }
     long value =
-        0; // computed as a negative number, because Long.MIN_VALUE has no positive counterpart
+        0; // Accumulated as a negative number, because Long.MIN_VALUE has no positive counterpart.
     while (i < end) {
       int digit = data[i++] - '0';
       if (digit < 0 || digit > 9) {

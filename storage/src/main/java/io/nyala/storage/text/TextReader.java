@@ -204,9 +204,9 @@ public final class TextReader implements FileReader {
   }
 
   /**
-   * Returns the remaining batches at the end of the file, one per call. Only at the end is it known
-   * which rows are the footer, so {@link #next} has held back the batches that might contain footer
-   * rows. This method removes those rows, and returns null if only footer rows remain.
+   * Returns the remaining batches at the end of the file, one per call. The footer rows are known
+   * only at the end of the file, so {@link #next} has held back the batches that might contain
+   * them. This method removes the footer rows, and returns null if only footer rows remain.
    *
    * <p>Hive skips no footer in sequence files. In such files this reader therefore skips only
    * trailing empty records, which Nyala's own writer may append as a footer.
@@ -355,7 +355,7 @@ public final class TextReader implements FileReader {
   @Override
   public long bufferBytes() {
     long heldBackBytes = batchesHeldForFooter.stream().mapToLong(VectorBatch::retainedBytes).sum();
-    // Counts two buffers, because the consumer may still use rows in the previous buffer.
+    // Count two buffers, because the consumer may still use rows in the previous buffer.
     return 2L * lines.buffer().length + heldBackBytes + 8L * batchSize * (columns.size() + 2);
   }
 

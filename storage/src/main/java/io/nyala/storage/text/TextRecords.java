@@ -23,7 +23,7 @@ public final class TextRecords {
   /**
    * Creates a decoder for the output columns of a scan.
    *
-   * @param maxMessages the largest number of messages in one call
+   * @param maxMessages the largest number of messages in one call of the decoder
    */
   public static RecordDecoder decoder(
       ScanSpec scan, StorageFormat storage, int maxMessages, ZoneId zone) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.apache.orc.OrcFile;
 import org.jspecify.annotations.Nullable;
 
-/** An ORC, Parquet or Avro file on the local disk. */
+/** Reads the schema and the rows of an ORC, Parquet or Avro file on the local disk. */
 public final class ColumnarFile {
   private static final int BATCH_ROWS = 1024;
 
@@ -67,7 +67,7 @@ public final class ColumnarFile {
         };
     if (!(rowType instanceof StructType struct)) {
       throw console.error(
-          "The file holds values of the type " + rowType + ", and not rows with named columns");
+          "The file holds values of the type " + rowType + " instead of rows with named columns");
     }
     this.columns =
         struct.fields().stream().map(field -> new Column(field.name(), field.type(), "")).toList();

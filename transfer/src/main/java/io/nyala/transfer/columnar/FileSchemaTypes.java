@@ -130,7 +130,8 @@ final class FileSchemaTypes {
       throw console.error(
           "The unsigned field "
               + Printable.quoted(chunk.getPath().toDotString())
-              + " may have values beyond BIGINT. Write it as DECIMAL(20,0) or as text");
+              + " may have values beyond BIGINT. Store the field in the file as DECIMAL(20,0) or"
+              + " as text");
     }
   }
 
@@ -150,7 +151,7 @@ final class FileSchemaTypes {
         || annotation instanceof LogicalTypeAnnotation.UnknownLogicalTypeAnnotation) {
       return DataType.STRING;
     } else if (icebergType.equals(FileField.OTHER_TYPE)) {
-      throw new IllegalArgumentException("no SQL type holds the field '" + leaf + "'");
+      throw new IllegalArgumentException("no SQL type can represent the field '" + leaf + "'");
     }
     return icebergType;
   }

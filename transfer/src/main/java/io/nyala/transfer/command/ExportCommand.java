@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Writes a table or the result of a query to a CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro file. The file appears when it is complete. Text that looks like a formula is written so that a spreadsheet does not run it.",
+      "Writes a table or the result of a query to a CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro file. The file appears only when the export is complete. Text that looks like a formula is written so that a spreadsheet does not run it.",
       ""
     },
     footer = {
@@ -44,7 +44,7 @@ final class ExportCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "File to write. Its extension tells the format; .gz compresses CSV, TSV and JSON.")
+          "File to write. Its extension determines the format; .gz compresses CSV, TSV and JSON.")
   private Path path = Path.of("");
 
   @ArgGroup(multiplicity = "1")
@@ -70,7 +70,8 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--no-formula-guard",
       description =
-          "Put no apostrophe before CSV text such as =1+2. Only for files that no spreadsheet will open.")
+          "Do not put an apostrophe before CSV text that looks like a formula, such as =1+2. Use"
+              + " this only for files that no spreadsheet will open.")
   private boolean disablesFormulaGuard;
 
   @Option(

@@ -22,12 +22,13 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Checks the tables that you may see for missing, corrupt and under-replicated blocks, replicas in one rack only, and small files. Each finding names the statement or command that helps. A table is checked only if you may read all of its rows and columns.",
+      "Checks the tables that you may see for missing, corrupt and under-replicated blocks, blocks whose replicas are all in one rack, and small files. Each finding names a statement or command that helps to fix the problem. A table is checked only if you may read all of its rows and columns.",
       ""
     },
     footer = {
       "",
-      "Exit status: 0 if no problem was found, 3 if a table has a problem, 1 if the check failed, 2 for wrong options.",
+      "Exit status: 0 if no problem was found, 3 if a table has a problem, 1 if the check failed,"
+          + " 2 for wrong options.",
       "",
       "Example: nyala hdfs health --principal admin --database travel"
     })

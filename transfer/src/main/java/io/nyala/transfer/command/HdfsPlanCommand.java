@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Calculates how many DataNodes, disks and JournalNodes, and how much heap, HDFS needs, and shows the arithmetic. Without --data, or with -u, --principal or --data-dir, the command starts from the figures of the cluster, which only administrators may read.",
+      "Calculates the number of DataNodes, disks and JournalNodes and the heap size that HDFS needs, and shows the calculation. Without --data, or with -u, --principal or --data-dir, the command starts from the figures of the cluster, which only administrators may read.",
       ""
     },
     footer = {

@@ -46,9 +46,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Loads CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro files, also with "
-          + "gzip, into a table. Proposes columns and types from all rows, shows the first "
-          + "rows, and loads all rows or none.",
+      "Loads CSV, TSV, JSON, JSON Lines, Excel, Parquet, ORC or Avro files into a table. The files may be compressed with gzip. The command examines all rows to propose columns and types, shows the first rows, and then loads either all rows or none.",
       "If a file is ambiguous, the command asks you. Without a terminal, it fails with an"
           + " error that names the option to add.",
       ""
@@ -293,7 +291,7 @@ final class ImportCommand implements Callable<Integer> {
             e.getMessage()
                 + ". The table "
                 + name
-                + " has received either all rows or none. Check which before you import again",
+                + " has received either all rows or none. Check the table before you import again",
             e);
       }
       if (e.getErrorCode() == ACCESS_DENIED_ERROR_CODE && login.isSandboxDefaultUser()) {

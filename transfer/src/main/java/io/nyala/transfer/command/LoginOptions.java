@@ -17,7 +17,10 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that choose the server and the login. They are named as in {@code nyala beeline}. */
+/**
+ * The command-line options that choose the server and the login. They have the same names as in
+ * {@code nyala beeline}.
+ */
 final class LoginOptions {
   /** Maps property names of Hive's driver to the names that Nyala's driver uses for them. */
   private static final Map<String, String> NYALA_PROPERTY_BY_HIVE_PROPERTY =
@@ -129,7 +132,7 @@ final class LoginOptions {
   /**
    * Translates a URL of Hive's driver into a URL of Nyala's driver. Properties that are not in
    * {@link #NYALA_PROPERTY_BY_HIVE_PROPERTY} keep their names. If Nyala's driver does not know such
-   * a property, the driver reports it.
+   * a property, the driver reports the unknown property.
    */
   static String toNyalaUrl(String url) {
     if (!url.startsWith("jdbc:hive2:")) {

@@ -22,13 +22,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the result of SHOW REPLAY BUNDLE to a file. */
+/**
+ * The command {@code nyala replay save}: writes a query's replay bundle to a file. The bundle is
+ * the result of SHOW REPLAY BUNDLE, a description of the query that contains no table data.
+ */
 @Command(
     name = "save",
     sortOptions = false,
     abbreviateSynopsis = true,
     description = {
-      "Saves the replay bundle of a query from the query history. The bundle has only what you may see, and no data from tables. It does have the literals of the statement, so read it before you pass it on.",
+      "Saves the replay bundle of a query from the query history. The bundle contains only information that you may see, and no data from tables. It does contain the literals of the statement, so read the bundle before you share it.",
       ""
     },
     footer = {

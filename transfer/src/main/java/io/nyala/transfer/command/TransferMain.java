@@ -37,7 +37,8 @@ public final class TransferMain {
       System.exit(run(dialogue, out, err, arguments));
     } catch (OutOfMemoryError e) {
       err.println(
-          "nyala: The program ran out of memory. Give it more, for example with NYALA_JAVA_OPTIONS=-Xmx4g");
+          "nyala: The program ran out of memory. Increase its heap, for example with"
+              + " NYALA_JAVA_OPTIONS=-Xmx4g");
       System.exit(CommandLine.ExitCode.SOFTWARE);
     }
   }

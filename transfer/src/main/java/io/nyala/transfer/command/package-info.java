@@ -1,5 +1,6 @@
 /**
- * The command lines of {@code nyala import} and {@code nyala export}, and their login. Read {@link
+ * Defines the commands {@code nyala import}, {@code nyala export}, {@code nyala hdfs} and {@code
+ * nyala replay save}, with their options and their login. Read {@link
  * io.nyala.transfer.command.TransferMain} first.
  */
 @NullMarked

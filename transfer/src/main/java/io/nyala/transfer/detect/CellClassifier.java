@@ -50,7 +50,10 @@ final class CellClassifier {
     return row.cells().stream().noneMatch(CellClassifier::isTyped);
   }
 
-  /** Parses the cell as a number with each decimal mark, and returns the successful results. */
+  /**
+   * Parses the cell as a number with each decimal mark (point and comma), and returns the
+   * successful results.
+   */
   static Map<DecimalMark, BigDecimal> numbers(Cell cell) {
     Map<DecimalMark, BigDecimal> numbers = new EnumMap<>(DecimalMark.class);
     for (DecimalMark mark : DecimalMark.values()) {

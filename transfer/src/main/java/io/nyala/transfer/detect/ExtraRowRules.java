@@ -97,8 +97,8 @@ final class ExtraRowRules {
   }
 
   /**
-   * Returns whether to skip a row because it repeats the header. Also warns the user of the first
-   * row that looks like a subtotal.
+   * Returns whether to skip a row because it repeats the header. Also warns the user about the
+   * first row that looks like a subtotal.
    */
   boolean skipsInnerRow(RawRow row) {
     if (header != null && headerCellCount > 1 && row.cells().equals(header.cells())) {
@@ -221,7 +221,8 @@ final class ExtraRowRules {
   /**
    * Decides whether to skip a row that may not be data. {@code meaning} says what the row seems to
    * be, such as "a total". The option {@code --extra-rows} decides if it is given. Otherwise the
-   * row is skipped if {@code isCertain} is true, and the user is asked if it is false.
+   * row is skipped if {@code isCertain} is true, and the user is asked if {@code isCertain} is
+   * false.
    */
   private boolean decideToSkip(RawRow row, String meaning, boolean isCertain) {
     boolean skips =

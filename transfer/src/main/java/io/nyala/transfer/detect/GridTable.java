@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The table in a CSV file or a sheet: the rows between the header and any totals or notes. */
+/**
+ * Finds and reads the data rows of a CSV file or a spreadsheet. These are the rows between the
+ * header and any totals or notes.
+ */
 public final class GridTable implements CellTable {
   private static final int SAMPLE_ROWS = 100;
   private static final int MAX_FOOTER_ROWS = 30;
@@ -164,7 +167,8 @@ public final class GridTable implements CellTable {
       throw widthError(
           row,
           names,
-          "Put values that contain the separator in quotes, or give --separator or --header-line");
+          "Put quotes around values that contain the separator, or give --separator or"
+              + " --header-line");
     }
     if (!options.allowsRaggedRows && (count < names.usedWidth() || count != first.cells().size())) {
       throw widthError(

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the decimal mark and the order of dates for the columns of a file. If a column's values
- * are ambiguous, the option {@code --decimal} or {@code --date-order} decides. Without that option,
- * the column follows the other columns if they agree on one notation. Otherwise the user is asked.
+ * Chooses the decimal mark, and the order of day, month and year in dates, for the columns of a
+ * file. If a column's values are ambiguous, the option {@code --decimal} or {@code --date-order}
+ * decides. Without that option, the column gets the notation of the other columns if they all
+ * agree. Otherwise the user is asked.
  */
 final class NotationChooser {
   private final List<ColumnProfile> columns;
@@ -123,7 +124,8 @@ final class NotationChooser {
               + name
               + ": "
               + dates.firstInvalidValue.get(DateOrder.DMY)
-              + " is not a date with the day first, and all dates fit only with the year first."
+              + " is not a date with the day first, and the only order that fits all dates has"
+              + " the year first."
               + " Correct the value, or add --date-order ymd");
     }
     if (possible.size() == 1 || (!dates.hasUnknownForm && possible.contains(DateOrder.DMY))) {

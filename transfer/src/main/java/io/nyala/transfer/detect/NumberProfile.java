@@ -73,7 +73,7 @@ final class NumberProfile {
     return count;
   }
 
-  /** Returns the first value that is not a number; null if all are. */
+  /** Returns the first value that is not a number; null if all values are numbers. */
   @Nullable ExampleValue firstInvalidValue() {
     return firstInvalidValue;
   }

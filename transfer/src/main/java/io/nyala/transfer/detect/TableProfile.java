@@ -62,8 +62,8 @@ public final class TableProfile {
   }
 
   /**
-   * Returns a cell of a row; null if the cell is empty or its text was given with the option {@code
-   * --null}.
+   * Returns a cell of a row; null if the cell is empty, or if the option {@code --null} declares
+   * its text to mean NULL.
    */
   public @Nullable Cell cell(RawRow row, int column) {
     Cell cell = row.cell(column);
@@ -85,7 +85,7 @@ public final class TableProfile {
     return rowCount;
   }
 
-  /** Returns the number of columns up to the last one that has a value. */
+  /** Returns the number of columns, counting up to the last column that has a value. */
   public int width() {
     return columns.size();
   }
@@ -169,7 +169,7 @@ public final class TableProfile {
               + name
               + " has numbers such as "
               + column.firstValue
-              + ". If they are the dates of a spreadsheet, use --type "
+              + ". If these numbers are spreadsheet dates, use --type "
               + name
               + "="
               + dateType);
@@ -225,7 +225,8 @@ public final class TableProfile {
       DecimalMark mark = notationChooser.decimalMark(name, column);
       String currency = column.numbers(mark).currency();
       if (!currency.isEmpty()) {
-        console.note("Column " + name + ": the amounts are imported without the sign " + currency);
+        console.note(
+            "Column " + name + ": the amounts are imported without the currency sign " + currency);
       }
       return new Notation(mark, currency, DateOrder.YMD, WrittenDate.NO_FIRST_YEAR, false);
     }

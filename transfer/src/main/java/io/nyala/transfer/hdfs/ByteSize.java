@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads and writes sizes. As on the label of a disk, 1 TB is 10^12 bytes; 1 TiB is 2^40 bytes. */
+/**
+ * Parses and formats sizes in bytes. 1 TB is 10^12 bytes, as disk vendors count, and 1 TiB is 2^40
+ * bytes.
+ */
 public final class ByteSize implements ITypeConverter<Double> {
   private static final String PREFIXES = "kMGTPE";
   private static final Pattern SIZE =

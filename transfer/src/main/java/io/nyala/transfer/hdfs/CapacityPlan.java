@@ -206,7 +206,8 @@ public final class CapacityPlan {
     addSizeStep(
         "dataNodeHeapBytes",
         "DataNode heap",
-        "4 GB, and 1 GB for each million replicas above 4 million; up to 4 GB more is usual",
+        "4 GB, and 1 GB for each million replicas above 4 million; it is usual to add up to 4 GB"
+            + " more",
         "4 GB + max(" + formatCount(replicas) + " − 4,000,000, 0) ÷ 1,000,000 × 1 GB",
         (4 + Math.ceil(Math.max(0, replicas - 4 * MILLION) / MILLION)) * GB);
   }
@@ -288,7 +289,7 @@ public final class CapacityPlan {
         lacking == 0
             ? "That space is enough."
             : String.format(
-                "It lacks %s − %s = %s. Add %s of the size above.",
+                "The cluster lacks %s − %s = %s. Add %s of the size shown above.",
                 format((double) stepResult("storageBytes")),
                 format((double) figures.capacityBytes()),
                 format((double) lacking),

@@ -5,11 +5,11 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of SHOW HDFS CAPACITY.
+ * The capacity and layout of an existing HDFS cluster, as SHOW HDFS CAPACITY reports them.
  *
  * @param usedBytes the disk space that blocks take, with all their replicas
- * @param dataNodes null if the server does not know the number
- * @param journalNodes null if the server does not know the number
+ * @param dataNodes the number of DataNodes; null if the server does not know it
+ * @param journalNodes the number of JournalNodes; null if the server does not know it
  */
 public record ClusterFigures(
     long capacityBytes,

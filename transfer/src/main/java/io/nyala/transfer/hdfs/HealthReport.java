@@ -22,7 +22,7 @@ public final class HealthReport {
    *
    * @param affected how many items, such as blocks or files, the finding concerns; null if the
    *     server gives no count
-   * @param command the statement or command that helps; null if there is none
+   * @param command the statement or command that addresses the problem; null if there is none
    */
   private record Finding(
       String kind, @Nullable Long affected, String advice, @Nullable String command) {}
@@ -107,10 +107,10 @@ public final class HealthReport {
     long withProblems = tables.stream().filter(Table::hasProblem).count();
     lines.add(
         tables.isEmpty()
-            ? "Found no table that has files and that you may see."
+            ? "Found no table to check. Only tables that you may see and that have files are checked."
             : String.format(
                 Locale.ROOT,
-                "%s: %,d healthy, %,d with problems, %,d not or not fully checked.",
+                "%s: %,d healthy, %,d with problems, %,d unchecked or partly checked.",
                 count(tables.size(), "table"),
                 healthy,
                 withProblems,

@@ -13,7 +13,8 @@ public final class SizingOptions {
       paramLabel = "<size>",
       converter = ByteSize.class,
       description =
-          "Data today, without replicas, such as 200TB (default: what the cluster holds).")
+          "Current size of the data, without replicas, such as 200TB (default: what the cluster"
+              + " holds).")
   @Nullable Double dataBytes;
 
   @Option(
@@ -44,7 +45,8 @@ public final class SizingOptions {
   @Option(
       names = "--intermediate",
       paramLabel = "<share>",
-      description = "Share of the disks for intermediate data, such as spill (default: 0.25).")
+      description =
+          "Fraction of the disk space for intermediate data, such as spill files (default: 0.25).")
   double intermediate = 0.25;
 
   @Option(

@@ -31,7 +31,9 @@ public final class ColumnNames {
 
   private ColumnNames() {}
 
-  /** Returns a heading in lower case, with an underscore between its words. May be empty. */
+  /**
+   * Returns a heading in lower case, with an underscore between its words. The result may be empty.
+   */
   public static String normalize(String heading) {
     String start = heading.substring(0, Math.min(heading.length(), 4 * MAX_LENGTH));
     String words = Normalizer.normalize(start, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);

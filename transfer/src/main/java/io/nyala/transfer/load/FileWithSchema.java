@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An ORC, Parquet or Avro file, which declares its types. */
+/**
+ * An imported ORC, Parquet or Avro file. Such a file declares the types of its columns, so they
+ * need not be inferred.
+ */
 final class FileWithSchema implements IncomingFile {
   private final ColumnarFile file;
   private final ConsolePrompter console;

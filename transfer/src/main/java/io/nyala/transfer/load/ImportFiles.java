@@ -22,7 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The opened files of an import. Closing this object deletes the temporary files. */
+/**
+ * Opens and holds the input files of an import. Closing this object deletes the temporary files.
+ */
 public final class ImportFiles implements Closeable {
   private final ScratchDirectory scratch;
   private final ReadOptions options;

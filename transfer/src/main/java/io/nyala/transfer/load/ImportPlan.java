@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImportPlan {
   /**
-   * The column options that the user has given. The names are normalized.
+   * The column options that the user has given. The column names are normalized by {@link
+   * ColumnNames#normalize}.
    *
-   * @param types types that replace the proposed ones
+   * @param types the types, by column name, that replace the inferred types
    * @param skipped columns of the files that are not imported
    */
   public record ColumnChoices(Map<String, DataType> types, Set<String> skipped) {}
@@ -69,7 +70,9 @@ public final class ImportPlan {
               : existingColumn(name, table));
       for (IncomingFile source : sources) {
         if (!source.names().contains(name)) {
-          source.dialogue().note("The file has no column " + name + ". Its rows get NULL there");
+          source
+              .dialogue()
+              .note("The file has no column " + name + ". Its rows get NULL in that column");
         }
       }
     }
@@ -97,7 +100,7 @@ public final class ImportPlan {
                     + proposed
                     + " here and "
                     + type
-                    + " in the files before");
+                    + " in the earlier files");
       }
       type = common;
     }

@@ -30,7 +30,10 @@ interface IncomingFile {
   /** Returns the distinct, normalized names of the columns. */
   List<String> names();
 
-  /** Returns a type that holds all values of a column; VOID if it has none. May ask the user. */
+  /**
+   * Returns a type that holds all values of a column; VOID if the column has no values. May ask the
+   * user.
+   */
   DataType proposeType(int column);
 
   /** Returns whether DOUBLE keeps all digits of a column whose proposed type is numeric. */

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Counts rows, and keeps the first ones to show them as a table. */
+/**
+ * Counts the rows of an import, and keeps the first rows to show them to the user as a text table.
+ */
 public final class RowPreview {
   private static final int MAX_CELL_WIDTH = 32;
 

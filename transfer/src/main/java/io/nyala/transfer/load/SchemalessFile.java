@@ -114,7 +114,8 @@ final class SchemalessFile implements IncomingFile {
           visitor.accept(row);
         });
     if (rowCount[0] != profile.rowCount()) {
-      throw console.error("The file changed while it was read. Import it when it is complete");
+      throw console.error(
+          "The file changed while it was read. Import the file again when it is complete");
     }
   }
 }

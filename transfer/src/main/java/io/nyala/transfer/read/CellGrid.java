@@ -3,7 +3,10 @@ package io.nyala.transfer.read;
 import java.io.IOException;
 import java.util.function.Predicate;
 
-/** The raw rows of a CSV file or of a spreadsheet's sheet. The rows can be read several times. */
+/**
+ * Reads all rows of a CSV file or of one sheet of a workbook, including titles, the header and
+ * totals. The rows can be read several times.
+ */
 public interface CellGrid {
   /** Passes the rows that are not empty to the visitor, until the visitor returns false. */
   void read(Predicate<RawRow> visitor) throws IOException;

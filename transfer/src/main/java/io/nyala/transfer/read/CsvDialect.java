@@ -23,11 +23,14 @@ record CsvDialect(char separator, boolean hasQuotes, boolean hasSpaceBeforeQuote
   private static final char NO_QUOTE = '\uffff';
   private static final int MAX_FIELDS = 100_000;
 
-  /** The fields of one row: the text of each field, and whether the field was quoted. */
+  /**
+   * The fields of one row: the line on which the row begins, the text of each field, and whether
+   * the field was quoted.
+   */
   record Fields(long line, List<String> texts, List<Boolean> areQuoted) {}
 
   /**
-   * Returns a parser of the text.
+   * Creates a parser that reads the rows of the text.
    *
    * @param isStrict whether a quote that is never closed is an error
    */

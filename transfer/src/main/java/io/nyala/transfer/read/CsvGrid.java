@@ -18,7 +18,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a CSV or TSV file. */
+/**
+ * Reads the rows of a CSV or TSV file. Detects the encoding and the separator unless options give
+ * them.
+ */
 public final class CsvGrid implements CellGrid {
   private static final int SAMPLE_CHARACTERS = 1 << 18;
 
@@ -156,8 +159,9 @@ public final class CsvGrid implements CellGrid {
     if (text.length() < field.length()) {
       file.dialogue()
           .note(
-              "The apostrophe that protects spreadsheets from text such as '=1+2 is "
-                  + "removed. Use --no-formula-guard to keep it");
+              "The leading apostrophe in text such as '=1+2 is removed; it only keeps"
+                  + " spreadsheets from running the text as a formula. Use --no-formula-guard to"
+                  + " keep it");
     }
     if (quotesEverything) {
       return text.isEmpty() ? null : new Cell(Cell.Kind.QUOTED, text);

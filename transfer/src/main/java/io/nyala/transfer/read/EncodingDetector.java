@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the encoding of a text file. UTF-8, UTF-16 and UTF-32 can be recognized. Other encodings
- * cannot: the byte E8 is è in Western Europe, č in Central Europe and и in Russia. Windows-1252 is
- * therefore assumed only if all non-ASCII bytes are common Western letters or signs in plausible
- * positions. Otherwise the user is asked.
+ * cannot be recognized: the byte E8 is è in Western Europe, č in Central Europe and и in Russia.
+ * Windows-1252 is therefore assumed only if all non-ASCII bytes are common Western letters or signs
+ * in plausible positions. Otherwise the user is asked.
  */
 final class EncodingDetector {
   private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
 
   /**
    * Letters that count as evidence for Windows-1252. In the other Latin code pages, the byte of
-   * each letter stands for the same letter or for a rare one. Assuming Windows-1252 is therefore
-   * unlikely to change the text.
+   * each letter stands for the same letter or for a rarely used character. Assuming Windows-1252 is
+   * therefore unlikely to change the text.
    */
   private static final String COMMON_LETTERS = "äöüÄÖÜßéÉáÁíÍóÓúÚçÇâÂôÔëËîàåÅñÑ";
 

@@ -37,7 +37,7 @@ public final class InputFile {
     if (!Files.isRegularFile(path)) {
       throw console.error(
           Files.exists(path)
-              ? "This is a directory or a pipe. Name regular files; they are read more than once"
+              ? "This is a directory or a pipe. Name a regular file, because the import reads each file more than once"
               : "The file does not exist");
     }
     try (InputStream in = Files.newInputStream(path)) {
@@ -61,7 +61,7 @@ public final class InputFile {
     return head.clone();
   }
 
-  /** Returns the uncompressed content. */
+  /** Opens a stream of the uncompressed content. */
   InputStream open() throws IOException {
     InputStream in = console.progress().open("Reading", path);
     try {
@@ -73,7 +73,10 @@ public final class InputFile {
     }
   }
 
-  /** Returns the text without its byte order mark. Reading fails at bytes that are invalid. */
+  /**
+   * Opens the content as text, and skips a byte order mark. Reading fails at bytes that are invalid
+   * in the encoding.
+   */
   BufferedReader openText(Charset encoding) throws IOException {
     BufferedReader text = new BufferedReader(new InputStreamReader(open(), encoding.newDecoder()));
     try {

@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a JSON file: an array of objects, one object after the other (JSON Lines), or an
- * object with an array of objects as one of its members. Each key is a column.
+ * Reads the rows of a JSON file. The file may be an array of objects, a sequence of objects (JSON
+ * Lines), or one object that has an array of objects as a member. Each object is a row, and each
+ * key is a column.
  */
 public final class JsonRows implements CellTable {
 
@@ -185,8 +186,8 @@ public final class JsonRows implements CellTable {
                   + line
                   + " have more than "
                   + MAX_KEYS
-                  + " different keys. Each key becomes a column, so store data in values "
-                  + "and not in keys");
+                  + " different keys. Each key becomes a column, so put the data in JSON values,"
+                  + " not in keys");
         }
       }
       json.nextToken();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param followsBlank whether an empty row stands directly above this row
  */
 public record RawRow(long line, List<@Nullable Cell> cells, boolean followsBlank) {
-  /** Returns null if the cell is empty or beyond the end of the row. */
+  /** Returns the cell in a column; null if the cell is empty or beyond the end of the row. */
   public @Nullable Cell cell(int column) {
     return column < cells.size() ? cells.get(column) : null;
   }

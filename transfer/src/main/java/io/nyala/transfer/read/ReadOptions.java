@@ -15,7 +15,10 @@ import picocli.CommandLine.Option;
  * import might otherwise ask the user.
  */
 public final class ReadOptions {
-  /** What happens to a row that may be a title, a unit, a total or a note. */
+  /**
+   * Says whether to skip or to keep a row that seems to hold units, totals, notes or a repeated
+   * header instead of data.
+   */
   public enum ExtraRows {
     SKIP,
     KEEP
@@ -47,9 +50,7 @@ public final class ReadOptions {
       description = "Double quotes in CSV fields are ordinary characters.")
   public boolean hasNoQuotes;
 
-  @Option(
-      names = "--keep-spaces",
-      description = "Keep the spaces around CSV fields without quotes.")
+  @Option(names = "--keep-spaces", description = "Keep the spaces around unquoted CSV fields.")
   public boolean keepsSpaces;
 
   @Option(
@@ -69,14 +70,16 @@ public final class ReadOptions {
       names = "--json-key",
       paramLabel = "<key>",
       description =
-          "Member of the outer JSON object that holds the rows, or . if the object is a row.")
+          "Member of the outer JSON object that holds the rows. Give a dot (.) if the whole"
+              + " object is one row.")
   public @Nullable String jsonKey;
 
   @Option(
       names = "--header-line",
       paramLabel = "<line>",
       description =
-          "Line with the column names; lines above it are skipped. 0 means that there is none.")
+          "Line with the column names; lines above it are skipped. 0 means that the file has no"
+              + " column names.")
   public @Nullable Long headerLine;
 
   @Option(
@@ -114,7 +117,7 @@ public final class ReadOptions {
   @Option(
       names = "--first-year",
       paramLabel = "<year>",
-      description = "Two-digit years stand for this year and the 99 after it.")
+      description = "First year of the 100-year range in which two-digit years are read.")
   public @Nullable Integer firstYear;
 
   /** Reads the value of {@code --separator}. */

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Finds the separator of a CSV file: the one that gives the most rows the same number of fields.
+ * Finds the separator of a CSV file. Chooses the candidate with which the most rows have the same
+ * number of fields.
  */
 final class SeparatorDetector {
   private static final List<Character> CANDIDATES = List.of(',', ';', '\t', '|');
@@ -101,7 +102,8 @@ final class SeparatorDetector {
         best = new SeparatorScore(dialect.separator(), entry.getKey(), entry.getValue());
       }
     }
-    // In a file with one column, a few values may contain a separator.
+    // Ignore a candidate that occurs in only a few rows. The file may have a single column in which
+    // some values contain that character.
     boolean isRare = best.rowCount() < 2 || best.rowCount() * 10 < filledRows;
     return isRare && !splitsFirstRow ? new SeparatorScore(dialect.separator(), 0, 0) : best;
   }

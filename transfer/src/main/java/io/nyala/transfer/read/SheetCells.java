@@ -25,8 +25,8 @@ final class SheetCells {
   private static final long MILLIS_PER_DAY = 86_400_000;
 
   /**
-   * Matches the parts of a number format that do not show whether the cell is a date: quoted text,
-   * escaped characters, colors and locales.
+   * Matches the parts of a number format that are irrelevant to whether the cell is a date: quoted
+   * text, escaped characters, colors and locales.
    */
   private static final Pattern FORMAT_DECORATION =
       Pattern.compile("\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+])[^]]*]");

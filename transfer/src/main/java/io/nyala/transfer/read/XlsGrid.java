@@ -20,7 +20,10 @@ import org.apache.poi.ss.usermodel.CellType;
 import org.apache.poi.ss.usermodel.FormulaError;
 import org.jspecify.annotations.Nullable;
 
-/** A sheet of a workbook in the binary format of Excel 97 to 2003. The workbook is in memory. */
+/**
+ * A sheet of a workbook in the binary format of Excel 97 to 2003. The whole workbook is loaded into
+ * memory.
+ */
 public final class XlsGrid implements CellGrid {
   private final HSSFSheet sheet;
   private final boolean countsFrom1904;
@@ -43,7 +46,8 @@ public final class XlsGrid implements CellGrid {
         }
       }
     } catch (EncryptedDocumentException e) {
-      throw file.dialogue().error("The workbook is protected by a password. Save it without one");
+      throw file.dialogue()
+          .error("The workbook is protected by a password. Save it without a password");
     }
     return SheetCells.choose(sheets, hidden, options.sheet, file.dialogue());
   }

@@ -14,7 +14,9 @@ import org.apache.poi.ss.util.CellReference;
 import org.apache.poi.xssf.eventusermodel.XSSFReader;
 import org.jspecify.annotations.Nullable;
 
-/** A sheet of an xlsx workbook. A formula is read as its saved result. */
+/**
+ * A sheet of an xlsx workbook. A formula cell yields the result that was saved with the workbook.
+ */
 final class XlsxGrid implements CellGrid {
   private static final int MAX_COLUMNS = 16_384;
 
@@ -120,7 +122,7 @@ final class XlsxGrid implements CellGrid {
             "The formula in cell "
                 + CellReference.convertNumToColString(column)
                 + currentRowNumber
-                + " was saved without its value. Open the workbook in a spreadsheet and "
+                + " was saved without its value. Open the workbook in a spreadsheet program and "
                 + "save it again");
       }
       return null;

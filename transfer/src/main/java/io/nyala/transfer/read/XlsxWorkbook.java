@@ -30,8 +30,8 @@ import org.apache.poi.xssf.eventusermodel.XSSFReader;
 import org.apache.poi.xssf.usermodel.XSSFRelation;
 
 /**
- * An xlsx workbook (ECMA-376 part 1, section 18). The table of strings that its cells share is held
- * in memory, and its sheets are streamed. Apache POI opens the ZIP container and supplies an XML
+ * An xlsx workbook (ECMA-376 part 1, section 18). The workbook's shared string table is held in
+ * memory, and its sheets are streamed. Apache POI opens the ZIP container and supplies an XML
  * parser without external entities. POI's own streaming reader is not used, because it returns
  * values as they are displayed, which rounds numbers.
  */
@@ -162,7 +162,10 @@ public final class XlsxWorkbook implements Closeable {
     return true;
   }
 
-  /** Returns an attribute of any namespace; empty if it is missing. */
+  /**
+   * Returns the value of an attribute, whatever its namespace; an empty string if the attribute is
+   * missing.
+   */
   static String attribute(XMLStreamReader xml, String name) {
     return Objects.requireNonNullElse(xml.getAttributeValue(null, name), "");
   }

@@ -162,8 +162,8 @@ public final class QueryExport {
   }
 
   /**
-   * Converts a time to an instant. The server sends a local time and a zone name, but no offset. A
-   * time that occurs twice when daylight saving time ends is therefore refused.
+   * Converts a time to an instant. The server sends a local time and a zone name, but no offset.
+   * This method therefore refuses a local time that occurs twice because daylight saving time ends.
    */
   static TimestampValue toInstant(ZonedDateTime time) {
     if (!time.withEarlierOffsetAtOverlap().equals(time.withLaterOffsetAtOverlap())) {

@@ -36,7 +36,7 @@ public final class TargetLimits {
 
   private final Set<String> partitionColumns;
 
-  /** The smallest unit of time that the table keeps. */
+  /** The precision of the table's timestamps, in nanoseconds. */
   private final int timestampPrecisionNanos;
 
   private TargetLimits(
@@ -137,7 +137,10 @@ public final class TargetLimits {
       } else if (row[i] instanceof String text
           && (text.isEmpty() || text.equals(PartitionNames.DEFAULT_PARTITION))) {
         throw refusalError(
-            column, text, "would become NULL in a partition column. Use --null if that is right");
+            column,
+            text,
+            "would become NULL in a partition column. If that is intended, list the value with"
+                + " --null");
       }
     }
   }

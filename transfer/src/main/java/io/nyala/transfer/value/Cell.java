@@ -11,7 +11,7 @@ public record Cell(Kind kind, String text) {
    */
   public static final Cell NULL = new Cell(Kind.NULL, "");
 
-  /** How a value is written. */
+  /** What the file's notation says about the type of a value. */
   public enum Kind {
     /** The file gives no hint about the type, as in a CSV field without quotes. */
     BARE,

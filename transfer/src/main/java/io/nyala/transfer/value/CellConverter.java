@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts cells to values of a SQL type. Unlike CAST, it never turns a value into NULL, rounds a
- * decimal or cuts a text: a value that does not fit is an error.
+ * decimal or truncates text: a value that does not fit is an error.
  */
 public final class CellConverter {
   /**
@@ -102,7 +102,8 @@ public final class CellConverter {
       return toStruct(members, struct);
     }
     if (type.isNested() || tree instanceof List || tree instanceof Map) {
-      throw new IllegalArgumentException("has a part that is not of the type " + type.hiveName());
+      throw new IllegalArgumentException(
+          "has an element or field that is not of the type " + type.hiveName());
     }
     Cell.Kind kind = tree instanceof Number ? Cell.Kind.NUMBER : Cell.Kind.TEXT;
     return convertStandard(new Cell(kind, tree.toString()), type);
@@ -117,7 +118,7 @@ public final class CellConverter {
   public static @Nullable Object convertStandard(Cell cell, DataType type) {
     if (type.isNumeric() && cell.text().indexOf(',') >= 0) {
       throw new IllegalArgumentException(
-          "has a comma, which may be a decimal mark or separate thousands");
+          "has a comma, which may be a decimal mark or a thousands separator");
     }
     return convert(cell, type, Notation.STANDARD);
   }
@@ -188,7 +189,7 @@ public final class CellConverter {
     WrittenNumber number = WrittenNumber.parse(cell, notation.decimalMark());
     if (number == null) {
       throw new IllegalArgumentException(
-          "is not a number with a decimal "
+          "is not a number if the decimal mark is a "
               + notation.decimalMark().name().toLowerCase(Locale.ROOT));
     }
     if (!number.currency().isEmpty() && !number.currency().equals(notation.currency())) {
@@ -228,7 +229,7 @@ public final class CellConverter {
         && !(type.kind() == TypeKind.FLOAT
             ? fitsFloat(number)
             : WrittenNumber.fitsDouble(number))) {
-      throw new IllegalArgumentException("has more digits than the type keeps");
+      throw new IllegalArgumentException("has more digits than the type can store");
     }
     return value == 0 && cell.stripped().startsWith("-") ? -0.0 : value;
   }

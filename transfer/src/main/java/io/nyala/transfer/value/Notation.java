@@ -1,7 +1,7 @@
 package io.nyala.transfer.value;
 
 /**
- * How one column writes its numbers and dates.
+ * The notation of the numbers and dates in one column of an imported file.
  *
  * @param currency the currency sign that numbers may carry; empty for none
  * @param firstYear the start of the 100-year range for two-digit years; 1950 means 1950 to 2049

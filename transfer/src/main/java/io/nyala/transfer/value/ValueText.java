@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes typed values as text that {@link CellConverter} reads in the standard notation. */
+/**
+ * Formats typed values as text that {@link CellConverter} can read back. The text is in the
+ * standard notation: a decimal point and year-month-day dates.
+ */
 public final class ValueText {
   private static final JsonFactory JSON = new JsonFactory();
 

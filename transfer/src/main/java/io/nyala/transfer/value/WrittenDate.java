@@ -64,7 +64,8 @@ public record WrittenDate(
     POINTS,
 
     /**
-     * Separated by slashes or hyphens, as in 01/02/2024. The separators do not reveal the order.
+     * The numbers are separated by slashes or hyphens, as in 01/02/2024. The separators do not
+     * reveal the order.
      */
     UNKNOWN
   }

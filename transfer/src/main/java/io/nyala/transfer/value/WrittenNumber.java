@@ -32,7 +32,7 @@ public record WrittenNumber(BigDecimal value, String currency, Form form) {
     ORDINARY,
     /** A code: the digits have a leading zero, or look like a phone number. */
     CODE,
-    /** An integer with more digits than a spreadsheet keeps, such as the number of a card. */
+    /** An integer with more digits than a spreadsheet keeps, such as a credit card number. */
     LONG_DIGITS,
     /**
      * A form that both numbers and codes use, such as {@code (12)}, {@code 12-} or {@code 123 456}.

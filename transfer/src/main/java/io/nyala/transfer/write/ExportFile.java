@@ -102,7 +102,7 @@ public record ExportFile(
                 + (distinct.size() + 1)
                 + " is named "
                 + name
-                + ", because its name is repeated");
+                + ", because an earlier column has the same name");
       }
       distinct.add(new Column(name, column.type(), ""));
     }

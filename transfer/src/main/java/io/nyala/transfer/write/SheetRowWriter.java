@@ -96,7 +96,9 @@ final class SheetRowWriter implements RowWriter {
 
   private static TransferException tooLargeError(String limit) {
     return new TransferException(
-        "A sheet in this format holds at most " + limit + ". Export less, or use another format");
+        "A sheet in this format holds at most "
+            + limit
+            + ". Export less data, or use another format");
   }
 
   @Override

@@ -54,9 +54,9 @@ public interface MessageHandler {
   }
 
   /**
-   * Returns the connection's claimant: the resource pool, user and session for which the connection
-   * uses worker threads. The server shares its worker threads fairly among claimants. Must not
-   * block.
+   * Returns the connection's claimant, which is the resource pool, user and session on whose behalf
+   * the connection uses worker threads. The server shares its worker threads fairly among
+   * claimants. Must not block.
    */
   default Claimant claimantOf(Peer peer) {
     return Claimant.ofUser(peer.principal(), "", false);

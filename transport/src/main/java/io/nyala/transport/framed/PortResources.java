@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transferMemory limits the bytes of requests and replies that are still being received or
  *     sent
- * @param connectionPermits has one permit for each further authenticated connection that the port
- *     can accept
+ * @param connectionPermits has one free permit for each authenticated connection that the port can
+ *     still accept
  * @param administratorPermits has additional permits that only administrators may take
  */
 record PortResources(

@@ -93,7 +93,9 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
    */
   private volatile Executor workers;
 
-  /** Whether the client has authenticated, but exceeds the port's connection limit. */
+  /**
+   * Whether the client has authenticated, but its connection exceeds the port's connection limit.
+   */
   private volatile boolean isOverConnectionLimit;
 
   /**
@@ -494,7 +496,7 @@ final class SaslConnection extends SimpleChannelInboundHandler<SaslFrame> {
     }
     Duration idle = options.idleTimeout();
     if (idle.isZero() || !channel.isOpen()) {
-      return; // a timer started after the connection has closed would never be cancelled
+      return; // A timer that starts after the connection has closed would never be cancelled.
     }
     long period = Math.max(1_000, idle.toMillis() / 4);
     timeoutTask =

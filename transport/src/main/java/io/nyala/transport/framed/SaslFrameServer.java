@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
  * MessageHandler}. The messages of each connection are handled in order. The Netty event loops only
  * perform network I/O. Handshakes and messages run on two separate, bounded thread pools. A flood
  * of handshakes therefore cannot occupy the threads that serve requests, and long requests cannot
- * occupy the handshake threads. The users share the worker threads fairly, and a few threads and
- * connections are reserved for administrators.
+ * occupy the handshake threads. The worker threads are shared fairly among users, and a few threads
+ * and connections are reserved for administrators.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class SaslFrameServer implements AutoCloseable {

@@ -6,7 +6,7 @@ import java.time.Duration;
  * The listening address, limits and timeouts of a {@link SaslFrameServer}.
  *
  * @param host address to bind
- * @param port port to bind, 0 for a free one
+ * @param port port to bind; 0 to let the system choose a free port
  * @param maxHandshakeFrameBytes maximum size of a frame that a client may send before it has
  *     authenticated
  * @param maxMessageBytes maximum size of a message that an authenticated client may send

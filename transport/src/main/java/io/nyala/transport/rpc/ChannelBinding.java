@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With TLS, the binding is one SHA-256 digest over both certificates: first the client's, then
  * the server's. RFC 5929 (tls-server-end-point) uses only the server's certificate, which is not
- * enough if several daemons share one private key. Any of these daemons could then act as a man in
- * the middle, and present the same certificate as the real server.
+ * enough if several Nyala daemons (coordinators or executors) share one private key. Any daemon
+ * with that key could then act as a man in the middle, and present the same certificate as the real
+ * server.
  *
  * <p>Without TLS, the binding is all zeros and cannot detect a man in the middle. No detection is
  * needed then, because {@link RecordCipher} encrypts all messages. The cipher's keys are derived

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One RPC connection to another Nyala daemon (a coordinator or executor). A connection that has
- * closed or failed is never reused. Calls made while the connection is being established are queued
- * in order. Futures complete on the Netty event loop.
+ * closed or failed is never reused. Calls that are made while the connection is being established
+ * wait in a queue, and are then sent in order. Futures complete on the Netty event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 final class ClientConnection {
@@ -46,7 +46,7 @@ final class ClientConnection {
   private final RpcAddress address;
   private final ServicePrincipal serverPrincipal;
 
-  /** Whether this connection carries control calls or data calls. */
+  /** The kind of calls that this connection carries: control calls or data calls. */
   private final RpcChannel channelKind;
 
   private final RpcOptions options;

@@ -9,8 +9,9 @@ import java.security.SecureRandom;
 
 /**
  * The message that each side of an RPC connection sends once after Kerberos authentication,
- * encrypted by GSSAPI. It contains the protocol version, the channel (control or data), the {@link
- * ChannelBinding}, and the sender's contribution to the encryption keys.
+ * encrypted by GSSAPI. It contains the protocol version, the kind of calls that the connection
+ * carries (control or data), the {@link ChannelBinding}, and the sender's contribution to the
+ * encryption keys.
  *
  * @param keyMaterial 32 random bytes; {@link RecordCipher} derives the encryption keys from these
  *     bytes and those of the other side

@@ -46,9 +46,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The RPC server for calls from Nyala's other daemons. Only allowed Kerberos principals can
- * complete the handshake, and all later traffic is encrypted. Calls on the control channel and
- * calls on the data channel (see {@link RpcChannel}) run on separate thread pools.
+ * The RPC server for calls from Nyala's other daemons (coordinators and executors). Only allowed
+ * Kerberos principals can complete the handshake, and all later traffic is encrypted. Calls on the
+ * control channel and calls on the data channel (see {@link RpcChannel}) run on separate thread
+ * pools.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 public final class NettyRpcServer implements AutoCloseable {

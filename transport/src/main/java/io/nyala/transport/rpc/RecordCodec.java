@@ -22,7 +22,8 @@ final class RecordCodec extends ByteToMessageCodec<RpcFrame> {
   private final int maxRecordBytes;
 
   /**
-   * @param ciphers encrypt and decrypt the records; empty if the connection uses TLS
+   * @param ciphers the ciphers that encrypt and decrypt the records; empty if the connection uses
+   *     TLS
    * @param maxRecordBytes maximum size of a received record
    */
   RecordCodec(Optional<RecordCipher.CipherPair> ciphers, int maxRecordBytes) {

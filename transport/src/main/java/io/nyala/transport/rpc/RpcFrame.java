@@ -21,10 +21,10 @@ sealed interface RpcFrame {
   /**
    * Reports that a call has failed.
    *
-   * @param origin if an expression in a view or security policy has failed, the name of that view
-   *     or policy (see {@link NyalaException#origin}). Empty for all other errors. If an origin is
-   *     set, the coordinator redacts the error, because the error message may contain data that the
-   *     user is not permitted to see
+   * @param origin the name of the view or security policy whose expression has failed (see {@link
+   *     NyalaException#origin}). Empty for all other errors. If an origin is set, the coordinator
+   *     redacts the error, because the error message may contain data that the user is not
+   *     permitted to see
    */
   record Failure(long callId, ErrorCode code, String message, String origin) implements RpcFrame {
     Failure(long callId, ErrorCode code, String message) {

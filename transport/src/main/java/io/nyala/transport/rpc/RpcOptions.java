@@ -6,8 +6,8 @@ import java.time.Duration;
 /**
  * Limits and timeouts for remote calls between Nyala daemons (coordinators and executors).
  *
- * @param maxRecordBytes maximum size of one encoded RPC message (record); a larger request fails at
- *     the caller
+ * @param maxRecordBytes maximum size of one encoded RPC message (record); a larger request fails in
+ *     the calling daemon, without being sent
  * @param connectTimeout maximum time to connect and authenticate
  * @param pingInterval the client sends a ping when the connection has had no traffic for this long
  * @param silenceTimeout a connection is closed when nothing has been received on it for this long

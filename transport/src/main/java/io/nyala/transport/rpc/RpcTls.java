@@ -156,7 +156,7 @@ public final class RpcTls {
 
   /**
    * Accepts any client certificate. Kerberos authenticates the client; TLS only checks that the
-   * client holds the key of the certificate it shows.
+   * client holds the private key of the certificate that it presents.
    */
   static final class AnyClientTrustManager extends X509ExtendedTrustManager {
     @Override

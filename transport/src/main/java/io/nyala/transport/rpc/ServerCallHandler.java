@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the remote calls that arrive on one authenticated connection, and sends their replies.
  *
- * <p>For backpressure, the server stops reading the connection while too many of its calls are
- * queued or running on a server thread. A call that waits asynchronously does not count towards
- * this limit. Such a call may be waiting for a later call on the same connection. If the server
- * stopped reading, that later call would never arrive.
+ * <p>For backpressure, the server stops reading the connection while too many calls from that
+ * connection are queued or running on a server thread. A call that waits asynchronously does not
+ * count towards this limit. Such a call may be waiting for a later call on the same connection. If
+ * the server stopped reading, that later call would never arrive.
  *
  * <p>While reading is stopped, the client's pings cannot arrive. The server then sends pongs (ping
- * replies) on its own, and does not treat the silent client as dead.
+ * replies) without being asked, and does not treat the silent client as dead.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no action
 final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
@@ -129,7 +129,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<RpcFrame> {
     try {
       context.executor().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("dropping work for a connection, because the server is stopping");
+      LOG.debug("discarding a connection's pending task, because the server is stopping");
     }
   }
 

@@ -126,7 +126,7 @@ final class ServerHandshake extends SimpleChannelInboundHandler<SaslFrame> {
     }
   }
 
-  /** Processes one frame on the handshake threads. */
+  /** Processes one frame. Runs on a handshake thread. */
   private void processFrame(ChannelHandlerContext context, SaslFrame.Negotiation frame) {
     try {
       if (session != null) {

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 /**
  * Starts TLS on a new connection if the first byte received belongs to a TLS handshake. Any other
  * connection is passed on, in clear text, to the handler of the Kerberos handshake. That handler
- * rejects the connection with an error message. A caller that is not configured for TLS thus learns
- * which setting to change. A failed TLS handshake could not carry such a message.
+ * rejects the connection with an error message. A calling daemon that is not configured for TLS
+ * thus learns which setting to change. A failed TLS handshake could not carry such a message.
  */
 final class TlsDetector extends ByteToMessageDecoder {
   private static final int TLS_HANDSHAKE_RECORD_TYPE = 22;

@@ -56,7 +56,8 @@ public final class GssapiAcceptor implements SaslAcceptor {
   /**
    * Creates an acceptor for the tickets of several service principals.
    *
-   * @param subject a JAAS subject that holds the service principals, each with its own bound keytab
+   * @param subject a JAAS subject that holds the service principals, and for each principal a
+   *     keytab that is bound to that principal
    */
   public static GssapiAcceptor forAllPrincipalsOf(
       Subject subject, Set<QualityOfProtection> protections) {

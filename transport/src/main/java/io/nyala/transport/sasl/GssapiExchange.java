@@ -35,7 +35,7 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
 
   /**
    * The longest message that pure-sasl accepts by default. PyHive and impyla do not change the
-   * default, so this value is one of the signs by which these two clients are recognized.
+   * default, so this value helps to recognize these two clients.
    */
   private static final int PURE_SASL_MAX_MESSAGE_BYTES = 65_536;
 
@@ -80,7 +80,8 @@ final class GssapiExchange implements SaslAcceptor.Handshake {
         case AWAITING_CONFIRMATION -> {
           if (response.length > 0) {
             throw new SaslException(
-                "the client sent another token although the security context is established");
+                "the client sent another token although the security context is already"
+                    + " established");
           }
           yield createOffer(allowedProtections);
         }

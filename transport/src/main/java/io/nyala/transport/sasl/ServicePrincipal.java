@@ -3,7 +3,7 @@ package io.nyala.transport.sasl;
 /**
  * A Kerberos service principal {@code primary/host@REALM}.
  *
- * @param primary first part of the name, for example {@code nyala}
+ * @param primary the name of the service, for example {@code nyala}
  * @param host host of the service
  * @param realm realm, empty if the name had none
  */

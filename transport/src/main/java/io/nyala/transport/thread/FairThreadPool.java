@@ -16,10 +16,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A bounded thread pool that shares its threads fairly among resource pools, users and sessions, in
- * the order of a {@link FairSlotQueue}. Each task is submitted for a claimant, which identifies the
- * task's resource pool, user and session. A running task holds one of a limited number of slots.
- * Callers must limit the number of waiting tasks themselves. Thread-safe.
+ * A bounded thread pool that shares its threads fairly among resource pools, users and sessions,
+ * starting tasks in the order that a {@link FairSlotQueue} chooses. Each task is submitted for a
+ * claimant, which identifies the task's resource pool, user and session. A running task holds one
+ * of a limited number of slots. Callers must limit the number of waiting tasks themselves.
+ * Thread-safe.
  */
 public final class FairThreadPool {
   private final ThreadPoolExecutor threads;
@@ -28,7 +29,10 @@ public final class FairThreadPool {
   @GuardedBy("this")
   private final FairSlotQueue<Submission> queue;
 
-  /** A task that was submitted. */
+  /**
+   * The handle of a submitted task, with which the caller can withdraw the task or release its
+   * slot.
+   */
   public final class Submission {
     private final Runnable task;
     private final FairSlotQueue<Submission>.Ticket ticket;
@@ -56,7 +60,7 @@ public final class FairThreadPool {
       }
     }
 
-    /** Returns the task's place in the queue; empty if the task does not wait. */
+    /** Returns the task's place in the queue; empty if the task is not waiting. */
     public Optional<QueuePlace> place() {
       synchronized (FairThreadPool.this) {
         int position = queue.positionOf(ticket);
@@ -140,7 +144,7 @@ public final class FairThreadPool {
       try {
         threads.execute(ticket.work()::run);
       } catch (RejectedExecutionException e) {
-        return; // the pool has stopped, and drops the tasks that wait
+        return; // The pool has stopped, so the waiting tasks are dropped.
       }
     }
   }

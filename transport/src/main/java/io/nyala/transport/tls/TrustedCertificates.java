@@ -19,9 +19,9 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates that a process trusts when it calls other daemons. They come from a file, which
- * is read again when it has changed. If a daemon renews its self-signed certificate, it is enough
- * to update this file. The processes that call the daemon need no restart. Thread-safe.
+ * The certificates that a process trusts when it calls other daemons. The certificates come from a
+ * file, which is read again when it has changed. If a daemon renews its self-signed certificate, it
+ * is enough to update this file. The processes that call the daemon need no restart. Thread-safe.
  */
 public final class TrustedCertificates {
   /** First byte of every PKCS12 file. PEM files are text and never begin with it. */

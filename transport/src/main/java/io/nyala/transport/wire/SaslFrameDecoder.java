@@ -6,10 +6,10 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Splits the byte stream into frames. Checks a frame's announced length against the limit as soon
- * as the length is read, and allocates the frame only when all its bytes have arrived. A client
- * therefore cannot exhaust memory just by announcing a huge length. Used on the connection's event
- * loop only.
+ * Splits the byte stream of a connection into SASL frames. Checks a frame's announced length
+ * against the limit as soon as the length is read, and allocates the frame only when all its bytes
+ * have arrived. A client therefore cannot exhaust memory just by announcing a huge length. Used on
+ * the connection's event loop only.
  */
 public final class SaslFrameDecoder extends ByteToMessageDecoder {
   private static final int STATUS_BYTES = 1;

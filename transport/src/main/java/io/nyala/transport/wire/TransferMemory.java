@@ -47,7 +47,7 @@ public final class TransferMemory {
     long bytes;
   }
 
-  /** The memory that one connection holds. */
+  /** Counts the memory that one connection holds for its current transfer. */
   public final class Transfer {
     private final String user;
     private final Runnable disconnect;
@@ -71,8 +71,8 @@ public final class TransferMemory {
       }
       for (Transfer slow : recordAndSelectTransfersToClose(this, counted)) {
         LOG.warn(
-            "closing a connection of {}: it sends or reads too slowly, and unfinished requests and"
-                + " replies take more than {} bytes",
+            "closing a connection of user {}: the client sends or reads too slowly, and"
+                + " unfinished requests and replies occupy more than {} bytes",
             slow.user,
             limitBytes);
         slow.disconnect.run();
@@ -81,8 +81,8 @@ public final class TransferMemory {
   }
 
   /**
-   * Creates a limit. A transfer that is younger than {@code grace} is not disconnected, unless the
-   * memory in use exceeds twice the limit.
+   * Creates a limiter. A connection is not closed while its transfer is younger than {@code grace},
+   * unless the memory in use exceeds twice the limit.
    */
   public TransferMemory(long limitBytes, Duration grace) {
     this.limitBytes = limitBytes;

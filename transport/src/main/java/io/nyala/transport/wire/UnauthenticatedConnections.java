@@ -47,8 +47,8 @@ public final class UnauthenticatedConnections {
         addressesByConnection.remove(connectionToClose);
       }
     }
-    // A closed connection must leave the map too. onAuthenticated() does nothing but that removal,
-    // so it is reused here.
+    // A closed connection must be removed from the map too. onAuthenticated() only removes the
+    // connection, so it is reused here.
     channel.closeFuture().addListener(closed -> onAuthenticated(channel));
     if (connectionToClose != null) {
       LOG.warn(

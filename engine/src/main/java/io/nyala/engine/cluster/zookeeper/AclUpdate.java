@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the configured principals to the ACLs of existing nodes, so that a new coordinator or
- * executor can join the cluster. A coordinator does this when it starts.
+ * Adds the configured Kerberos principals to the ACLs of existing ZooKeeper nodes, so that a new
+ * coordinator or executor can join the cluster. A coordinator does this when it starts.
  *
- * <p>Entries are never removed: a coordinator with an outdated list of principals must not lock out
- * running processes, and entries that administrators have added must stay. Unknown nodes below the
- * cluster's root node are left alone, because they may belong to another cluster.
+ * <p>ACL entries are never removed: a coordinator with an outdated list of principals must not lock
+ * out running processes, and entries that administrators have added must stay. Unknown nodes below
+ * the cluster's root node are left alone, because they may belong to another cluster.
  */
 public final class AclUpdate {
   private static final Logger LOG = LoggerFactory.getLogger(AclUpdate.class);
@@ -32,8 +32,8 @@ public final class AclUpdate {
   private static final long BATCH_TIMEOUT_SECONDS = 30;
 
   /**
-   * A node whose ACL must be updated. If {@code descends} is true, the ACLs of its descendants are
-   * updated too.
+   * A node whose ACL must be updated. The flag says whether the ACLs of its descendants are updated
+   * too.
    */
   private record Visit(String path, boolean descends) {}
 
@@ -162,7 +162,10 @@ public final class AclUpdate {
     return done;
   }
 
-  /** Returns whether a request has succeeded. A missing node is not recorded as a failure. */
+  /**
+   * Returns whether a request has succeeded, and otherwise records the failure for the log. A
+   * missing node is not recorded as a failure.
+   */
   private boolean succeeded(int code, String path) {
     if (code != Code.OK.intValue() && code != Code.NONODE.intValue()) {
       failures.add(path + " (" + Code.get(code) + ")");

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries rare, short requests from one coordinator to another. Coordinators do not connect to each
  * other directly, so a request is an ephemeral ZooKeeper node whose name begins with the
- * recipient's id. The recipient replaces the node's content by its answer. Only coordinators can
+ * recipient's id. The recipient replaces the node's content with the answer. Only coordinators can
  * access these nodes. Thread-safe.
  */
 public final class CoordinatorRequests implements AutoCloseable {
@@ -80,7 +80,9 @@ public final class CoordinatorRequests implements AutoCloseable {
       String answer = handler.apply(new String(request.getData(), UTF_8));
       curator.setData().forPath(request.getPath(), answer.getBytes(UTF_8));
     } catch (KeeperException.NoNodeException e) {
-      LOG.debug("The sender of {} has stopped waiting for the answer", request.getPath());
+      LOG.debug(
+          "The coordinator that sent the request {} has stopped waiting for the answer",
+          request.getPath());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {

@@ -82,13 +82,13 @@ public final class PublishedServer implements AutoCloseable {
   }
 
   /**
-   * Runs an action if somebody else removes the node, as {@code hiveserver2 --deregister} does. The
-   * end of this process's ZooKeeper session also removes the node, but does not run the action. If
-   * the ACL lets clients without a Kerberos login remove the node, the action never runs, because
-   * anybody could trigger it. Call this method at most once.
+   * Registers an action that runs if another ZooKeeper client removes the node, as {@code
+   * hiveserver2 --deregister} does. The end of this process's ZooKeeper session also removes the
+   * node, but does not run the action. If the ACL lets clients without a Kerberos login remove the
+   * node, the action never runs, because anybody could trigger it. Call this method at most once.
    *
-   * @param action must not block. The action should make sure that {@link #close} gets called,
-   *     because this class otherwise keeps creating the node again
+   * @param action the action to run, which must not block. The action should make sure that {@link
+   *     #close} gets called, because this class otherwise keeps creating the node again
    */
   public void onRemoval(Runnable action) {
     if (!needsLoginToRemove(ZKPaths.getPathAndNode(node.getActualPath()).getPath())) {
@@ -121,17 +121,17 @@ public final class PublishedServer implements AutoCloseable {
         return true;
       }
       LOG.warn(
-          "ZooKeeper lets clients without a Kerberos login remove the nodes below {}, so "
-              + "the removal"
-              + " of its node does not drain this coordinator. Restrict the ACL of that path to the"
+          "ZooKeeper lets clients without a Kerberos login remove the nodes below {}, so this"
+              + " coordinator will not drain when its discovery node is removed. Restrict the ACL"
+              + " of that path to the"
               + " principals of coordinators and administrators, and let others only read it.",
           parent);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
       LOG.warn(
-          "Cannot read the ACL of {}, so the removal of its node does not drain this "
-              + "coordinator: {}",
+          "Cannot read the ACL of {}, so this coordinator will not drain when its discovery node"
+              + " is removed: {}",
           parent,
           e.toString());
     }

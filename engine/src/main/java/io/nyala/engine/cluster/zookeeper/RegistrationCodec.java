@@ -14,8 +14,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats and parses the ZooKeeper nodes of executors and coordinators. A node consists of {@code
- * key=value} lines, which can be read with ZooKeeper's own shell. Unknown keys are ignored.
+ * Formats and parses the content of the ZooKeeper nodes with which executors and coordinators
+ * register. The content consists of {@code key=value} lines, which can be read with ZooKeeper's own
+ * shell. Unknown keys are ignored.
  *
  * <p>One old release of Nyala (commit 78e58a47) does not check the versions of executors. Its
  * coordinators use every executor whose node has the key {@code address}. Newer executors write the

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.curator.framework.recipes.cache.ChildData;
 
-/** The coordinators that are registered in ZooKeeper. Executors may read the list. Thread-safe. */
+/**
+ * Watches which coordinators are registered in ZooKeeper. The ACLs let executors use this class
+ * too. Thread-safe.
+ */
 public final class ZooKeeperCoordinators implements AutoCloseable {
   private final WatchedChildren registrationNodes;
 

@@ -105,7 +105,7 @@ public final class ZooKeeperMembership implements ClusterMembership, AutoCloseab
     return member;
   }
 
-  /** Returns all registered executors, also those that get no work from this coordinator. */
+  /** Returns all registered executors, including those that get no work from this coordinator. */
   public List<RegisteredExecutor> registered() {
     return registeredExecutors;
   }

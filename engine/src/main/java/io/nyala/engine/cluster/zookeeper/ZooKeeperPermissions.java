@@ -11,9 +11,13 @@ import org.apache.zookeeper.data.Stat;
 
 /** Finds out whether a process may register in ZooKeeper, without creating or changing a node. */
 public final class ZooKeeperPermissions {
-  /** Tells an operator how a new cluster or a new principal gets access to ZooKeeper. */
+  /**
+   * The advice that tells an administrator how a new cluster or a new principal gets access to
+   * ZooKeeper.
+   */
   public static final String REMEDY =
-      "For a new cluster, ZooKeeper's administrator must create nyala.zookeeper.root for Nyala. "
+      "For a new cluster, ZooKeeper's administrator must create the node that"
+          + " nyala.zookeeper.root names. "
           + ZooKeeperAccessControl.NEW_PRINCIPAL_ADVICE;
 
   private final ZooKeeperConnection connection;

@@ -18,14 +18,15 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores small records that the coordinators share. Their main use is a takeover, in which one
- * coordinator continues the sessions and statements of a lost coordinator. By default the records
- * are nodes below {@code <root>/coordinators/takeover}, where only coordinators have access.
+ * Stores small records that the coordinators share. The main use of the records is a takeover, in
+ * which one coordinator continues the sessions and statements of a lost coordinator. By default the
+ * records are nodes below {@code <root>/coordinators/takeover}, where only coordinators have
+ * access.
  *
  * <p>SQL clients are kept waiting while a record is read or written. This class therefore uses
  * ZooKeeper's asynchronous calls with a deadline instead of Curator's retries, which take half a
  * minute. An interrupt does not end a request, because a cancelled statement must still be able to
- * record its end. Thread-safe.
+ * record that it has ended. Thread-safe.
  */
 public final class ZooKeeperRecords implements VersionedRecords {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -254,7 +255,9 @@ public final class ZooKeeperRecords implements VersionedRecords {
                 null));
   }
 
-  /** Sends a request, and repeats it after a lost connection until the deadline. */
+  /**
+   * Sends a request. If the connection is lost, sends the request again until the deadline passes.
+   */
   private <T> Answer<T> call(Request<T> request) {
     long deadline = System.nanoTime() + TIMEOUT_NANOS;
     boolean wasSent = false;

@@ -25,18 +25,23 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link SharedQueue} in ZooKeeper, with one ephemeral sequential node for each entry. The
- * name of a node holds the whole entry, so one listing is a consistent view of the queue.
+ * name of a node holds the whole entry, so a single listing of the child nodes gives a consistent
+ * view of the queue.
  *
- * <p>Callers only change the set of entries that this process wants to have. One background thread
- * compares that set with ZooKeeper, and creates and deletes nodes until both agree. The same
- * comparison repairs the queue after a lost reply or an expired session. Thread-safe.
+ * <p>Callers change only a local set: the entries that this process should have in the queue. One
+ * background thread compares that set with ZooKeeper, and creates and deletes nodes until both
+ * agree. The same comparison repairs the queue after a lost reply or an expired session.
+ * Thread-safe.
  */
 public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperSharedQueue.class);
   private static final long RETRY_MILLIS = 200;
   private static final long IDLE_CHECK_MILLIS = 5_000;
 
-  /** This limit keeps each request far below ZooKeeper's maximum request size of one megabyte. */
+  /**
+   * The maximum number of nodes that one request creates or deletes. This limit keeps each request
+   * far below ZooKeeper's maximum request size of one megabyte.
+   */
   private static final int MAX_CHANGES_PER_REQUEST = 200;
 
   /**
@@ -231,7 +236,7 @@ public final class ZooKeeperSharedQueue implements SharedQueue, AutoCloseable {
           .withMode(CreateMode.CONTAINER)
           .forPath(queuePath);
     } catch (KeeperException.NodeExistsException e) {
-      LOG.debug("Another coordinator has created {}", queuePath);
+      LOG.debug("Another coordinator has already created the queue node {}", queuePath);
     }
   }
 

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public interface Accumulator {
-  /** Makes sure that the groups 0 to {@code groups - 1} exist. New groups have no rows. */
+  /**
+   * Makes sure that the groups 0 to {@code groups - 1} exist. A new group starts in the state of a
+   * group that has received no rows.
+   */
   void ensureGroupCount(int groups);
 
   /** Adds input rows. Row i belongs to group {@code groups[i]}. */

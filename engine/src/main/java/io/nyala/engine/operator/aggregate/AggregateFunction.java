@@ -83,8 +83,8 @@ final class AggregateFunction {
 
   /**
    * Adds rows or partial results to the accumulator. If the aggregate call comes from a view or a
-   * security policy, errors are tagged with that origin. The coordinator uses the tag to redact
-   * error details that the user is not allowed to see.
+   * security policy, this method tags errors with that origin. The coordinator uses the tag to
+   * redact error details that the user is not allowed to see.
    */
   private void accumulate(int[] groups, int count, DecodedColumn[] columns) {
     try {
@@ -184,8 +184,8 @@ final class AggregateFunction {
   }
 
   /**
-   * Returns the distinct combinations of group number and argument values in the input so far.
-   * Returns null unless the call has DISTINCT.
+   * Returns the distinct combinations of group number and argument values that have occurred in the
+   * input so far. Returns null unless the call has DISTINCT.
    */
   @Nullable GroupTable distinctValues() {
     return distinctValues;

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A PARTIAL step works in rounds. A round ends when memory is short, or when {@link
- *       PartialAggregationPolicy} ends it. The step then emits its groups and starts the next round
- *       with an empty hash table. A key may thus be emitted several times; the FINAL step merges
- *       these rows.
+ *       PartialAggregationPolicy} decides to end the round. The step then emits its groups and
+ *       starts the next round with an empty hash table. A key may thus be emitted several times;
+ *       the FINAL step merges these rows.
  *   <li>If grouping hardly reduces the number of rows, a PARTIAL step passes rows through: it emits
- *       each row as a partial result of its own. The exception is rows with a frequent key, that
- *       is, a key that occurred in a large share of a recent batch. These rows are still grouped,
- *       because they all go to the same FINAL task and would overload it.
+ *       each row as a partial result of its own. Rows with a frequent key are an exception. A
+ *       frequent key is a key that occurred in a large share of a recent batch. These rows are
+ *       still grouped, because they all go to the same FINAL task and would overload it.
  *   <li>When memory is short, FINAL and SINGLE steps spill their groups to disk in hash partitions.
  *       After the input has ended, they merge the spilled groups one partition at a time.
  *   <li>Without grouping keys there is exactly one group, even if the input is empty. A PARTIAL

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Estimates the number of distinct values with HyperLogLog sketches of 4,096 registers. The result
  * is exact if a group has only a few distinct values. Otherwise the relative error is below 3.3 %
  * with a probability of 95 %. A sketch takes 40 bytes at first and grows to 4 KB. The partial
- * result consists of the sketch's bytes; it is NULL for a group without values.
+ * result consists of the sketch's bytes; the partial result is NULL for a group without values.
  */
 final class ApproximateDistinctAccumulator implements Accumulator {
   private static final int LOG2_REGISTER_COUNT = 12;

@@ -17,10 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * COLLECT_LIST and COLLECT_SET: collects the non-NULL values of each group in arrival order.
- * COLLECT_SET keeps each value once. All values are in one column store; the values of a group form
- * a linked list. The partial result of a group has the same form as the final result: an array of
- * the collected values.
+ * Computes COLLECT_LIST and COLLECT_SET, which collect the non-NULL values of each group in arrival
+ * order. COLLECT_SET keeps each value once. All values are in one column store; the values of a
+ * group form a linked list. The partial result of a group has the same form as the final result: an
+ * array of the collected values.
  */
 final class CollectAccumulator implements Accumulator {
   /**

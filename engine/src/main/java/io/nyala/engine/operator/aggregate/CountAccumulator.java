@@ -7,7 +7,7 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 import java.util.Arrays;
 
-/** COUNT: the number of rows in which no argument is NULL. */
+/** Computes COUNT: the number of rows in which no argument is NULL. */
 final class CountAccumulator implements Accumulator {
   private final LongPages counts = new LongPages();
 

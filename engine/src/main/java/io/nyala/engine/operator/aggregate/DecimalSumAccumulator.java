@@ -11,9 +11,9 @@ import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SUM and AVG over decimals, computed in 128 bits. As in Hive, the result of a group is NULL if its
- * running sum ever has more than 38 digits, even if later values reduce the sum again. AVG divides
- * the sum by the row count at the end.
+ * Computes SUM and AVG over decimals with 128-bit arithmetic. As in Hive, the result of a group is
+ * NULL if its running sum ever has more than 38 digits, even if later values reduce the sum again.
+ * AVG divides the sum by the row count at the end.
  *
  * <p>A sum is represented as {@code carries · 2⁶⁴ + low}, where {@code low} is a signed long.
  * {@code carries} counts how often {@code low} has wrapped around. Most sums fit into a long, so
@@ -39,15 +39,15 @@ final class DecimalSumAccumulator implements Accumulator {
   private final @Nullable DecimalType averageType;
 
   /**
-   * Two elements per group: the lower 64 bits of the sum, and the row count. The row count is set
-   * to -1 to mark a sum that has exceeded 38 digits.
+   * Holds two elements per group: the lower 64 bits of the sum, and the row count. The row count is
+   * set to -1 to mark a sum that has exceeded 38 digits.
    */
   private final LongPages lowHalvesAndRowCounts = new LongPages();
 
   /**
-   * One element per group: how often the signed lower 64 bits of the sum have wrapped around, +1
-   * for each upward wrap and -1 for each downward wrap. Such a carry is not a decimal overflow and
-   * does not make the result NULL.
+   * Holds one element per group: how often the signed lower 64 bits of the sum have wrapped around,
+   * +1 for each upward wrap and -1 for each downward wrap. Such a carry is not a decimal overflow
+   * and does not make the result NULL.
    */
   private final LongPages carryCounts = new LongPages();
 

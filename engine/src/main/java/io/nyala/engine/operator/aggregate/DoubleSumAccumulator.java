@@ -6,7 +6,10 @@ import io.nyala.spi.vector.DoubleVector;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 
-/** SUM and AVG over doubles. AVG over integers also uses this class and adds them as doubles. */
+/**
+ * Computes SUM and AVG over doubles. AVG over integers also uses this class, which then adds the
+ * integers as doubles.
+ */
 final class DoubleSumAccumulator implements Accumulator {
   private final boolean computesAverage;
 

@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the results of an aggregation that has spilled, one partition at a time. A partition has
- * several spill files: file 0 holds partial results, and file i holds the distinct argument values
- * of the i-th aggregate call with DISTINCT. This class merges the partial results, aggregates the
- * distinct values, and emits the groups.
+ * Computes the results of an aggregation that has spilled its groups to disk in hash partitions.
+ * Processes one partition at a time. A partition has several spill files: file 0 holds partial
+ * results, and file i holds the distinct argument values of the i-th aggregate call with DISTINCT.
+ * This class merges the partial results, aggregates the distinct values, and emits the groups.
  *
  * <p>A partition that does not fit into memory is split into smaller partitions, using a different
  * hash of the grouping keys.

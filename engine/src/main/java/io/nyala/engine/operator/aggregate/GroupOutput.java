@@ -13,9 +13,9 @@ final class GroupOutput {
   private GroupOutput() {}
 
   /**
-   * Returns the next batch of groups, starting with group {@code from}. Large keys and results make
-   * the batch smaller, but the batch always has at least one group. The memory for the batch is
-   * reserved only while this method runs.
+   * Returns the next batch of groups, starting with group {@code from}. The batch has fewer groups
+   * if the keys and results are large, but the batch always has at least one group. The memory for
+   * the batch is reserved only while this method runs.
    *
    * @param table null if the aggregation has no grouping keys, and thus a single group
    * @param totalGroupCount total number of groups

@@ -9,8 +9,9 @@ import java.util.List;
  *
  * <p>File 0 holds partial results. File i holds the distinct values of the i-th aggregate call with
  * DISTINCT. Each row of file i consists of the grouping keys and the call's arguments. A DISTINCT
- * call cannot spill partial results, because a value that occurs in two spills would be counted
- * twice. The call's distinct values are therefore aggregated again when the partition is read.
+ * call cannot spill partial results, because a value that occurs in two partial results would be
+ * counted twice. The call's distinct values are therefore aggregated again when the partition is
+ * read.
  *
  * @param level how often the rows have been repartitioned: 0 for a partition of the aggregation's
  *     input, 1 for a partition that was split from a level 0 partition, and so on

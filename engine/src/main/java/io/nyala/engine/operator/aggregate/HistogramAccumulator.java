@@ -15,10 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HISTOGRAM_NUMERIC(x, n): a histogram of at most n bins. Each bin consists of a mean and the
- * number of values that it represents. When there are more than n bins, the two bins with the
- * closest means are combined (Ben-Haim and Tom-Tov, "A Streaming Parallel Decision Tree Algorithm",
- * 2010). The partial result consists of the bin limit n and the histogram.
+ * Computes HISTOGRAM_NUMERIC(x, n): a histogram of the values x with at most n bins. Each bin
+ * consists of a mean and the number of values that it represents. When there are more than n bins,
+ * the two bins with the closest means are combined (Ben-Haim and Tom-Tov, "A Streaming Parallel
+ * Decision Tree Algorithm", 2010). The partial result consists of the bin limit n and the
+ * histogram.
  */
 final class HistogramAccumulator implements Accumulator {
   static final DataType RESULT_TYPE =
@@ -105,7 +106,8 @@ final class HistogramAccumulator implements Accumulator {
         if (binLimit < 2 || binLimit > MAX_BINS) {
           throw new NyalaException(
               ErrorCode.SEMANTIC_ERROR,
-              "histogram_numeric() needs the number of bins (the second argument) to be at least 2 and at most "
+              "histogram_numeric() needs the number of bins (the second argument) to be at least"
+                  + " 2 and at most "
                   + MAX_BINS
                   + ", but you supplied "
                   + binLimit);

@@ -5,7 +5,7 @@ import io.nyala.engine.column.LongPages;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 
-/** MIN and MAX of values that are stored as one long. */
+/** Computes MIN and MAX for the types whose values are stored as one long. */
 final class LongMinMaxAccumulator implements Accumulator {
   private final boolean computesMax;
   private final LongPages values = new LongPages();

@@ -5,7 +5,7 @@ import io.nyala.engine.column.LongPages;
 import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 
-/** SUM of integers. It wraps around on overflow, as in Hive. */
+/** Computes SUM over integers. The sum wraps around on overflow, as in Hive. */
 final class LongSumAccumulator implements Accumulator {
   private final LongPages sums = new LongPages();
   private final LongPages counts = new LongPages();

@@ -7,8 +7,8 @@ import java.util.Arrays;
  * ungrouped to the final phase. The partial phase works in rounds: it collects groups in a hash
  * table, emits them, and starts again with an empty table. A trial round measures how much grouping
  * reduces the number of rows, and the result sets the {@link Mode} of the following rounds. Trials
- * are repeated from time to time, because the order of the keys may change later in the input. Not
- * thread-safe.
+ * are repeated from time to time, because the distribution of the keys may change later in the
+ * input. Not thread-safe.
  */
 final class PartialAggregationPolicy {
   /** How a round treats its rows. */
@@ -42,7 +42,7 @@ final class PartialAggregationPolicy {
   private static final double MAX_USEFUL_GROUP_RATIO_BEYOND_CACHE = 0.5;
 
   /**
-   * Decides when a trial ends because a larger hash table no longer helps. The decision uses the
+   * The threshold that ends a trial when a larger hash table no longer helps. The decision uses the
    * group rate, which is the number of new groups per input row. The rate is checked each time the
    * number of groups has tripled. A check divides the recent rate (since the previous check) by the
    * earlier rate (up to the previous check). If the quotient exceeds this threshold, the rate has
@@ -58,7 +58,7 @@ final class PartialAggregationPolicy {
   private static final double STEADY_RATE_THRESHOLD = 0.98;
 
   /**
-   * Threshold for the first check of a trial, made when the table reaches {@link
+   * The threshold for the first check of a trial, which is made when the table reaches {@link
    * #CACHE_RESIDENT_GROUPS} groups. If more than this fraction of the rows have started a new
    * group, grouping is useless and the trial ends.
    */

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PERCENTILE over integers, and PERCENTILE_CONT, PERCENTILE_DISC and PERCENTILE_APPROX over
- * doubles. The second argument is the requested percentile as a fraction, such as 0.5 for the
+ * Computes PERCENTILE over integers, and PERCENTILE_CONT, PERCENTILE_DISC and PERCENTILE_APPROX
+ * over doubles. The second argument is the requested percentile as a fraction, such as 0.5 for the
  * median. PERCENTILE_APPROX takes the number of histogram bins as an optional third argument. The
  * partial result is a serialized {@link Quantiles} object; it is NULL for a group without values.
  */

@@ -8,8 +8,8 @@ import java.util.Arrays;
  * sorted part, followed by an unsorted tail of recently added values.
  *
  * <p>There are two modes. In exact mode, every distinct value is kept. In approximate mode, at most
- * {@code maxBins} values (bins) are kept, and the values that are closest to each other are
- * combined to stay within that limit (Ben-Haim and Tom-Tov, "A Streaming Parallel Decision Tree
+ * {@code maxBins} values (bins) are kept, and the values that are closest to each other are merged
+ * into one bin to stay within that limit (Ben-Haim and Tom-Tov, "A Streaming Parallel Decision Tree
  * Algorithm", 2010). The result is exact as long as the number of distinct values does not exceed
  * the number of bins.
  */

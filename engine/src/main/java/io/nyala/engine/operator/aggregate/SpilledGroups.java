@@ -207,7 +207,8 @@ final class SpilledGroups implements AutoCloseable {
 
   /**
    * Splits a partition that is too large for memory. The rows are distributed over the partitions
-   * of this {@code SpilledGroups}, using a different hash of the keys.
+   * of this {@code SpilledGroups}, by a hash of the keys that differs from the hash of the previous
+   * partitioning level.
    */
   CompletableFuture<Void> split(GroupPartition partition) {
     return spillArea.submit(
@@ -242,7 +243,10 @@ final class SpilledGroups implements AutoCloseable {
     writer.flush();
   }
 
-  /** Returns the partitions. Call it after all writes. The caller closes the partitions. */
+  /**
+   * Returns the partitions. Call this method after all writes have completed. The caller closes the
+   * partitions.
+   */
   List<GroupPartition> partitions() {
     List<GroupPartition> partitions = new ArrayList<>();
     for (int i = 0; i < fileSets.get(0).partitionCount(); i++) {

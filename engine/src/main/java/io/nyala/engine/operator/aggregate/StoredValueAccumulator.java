@@ -20,7 +20,7 @@ final class StoredValueAccumulator implements Accumulator {
   enum KeptValue {
     SMALLEST,
     LARGEST,
-    /** The only value, which may be NULL. A second row is an error. */
+    /** The group keeps its only value, which may be NULL. A second row in the group is an error. */
     ONLY
   }
 

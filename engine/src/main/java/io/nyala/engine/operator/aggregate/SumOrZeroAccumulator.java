@@ -8,8 +8,8 @@ import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Like SUM, but returns 0 instead of NULL for a group without rows. The partial results are those
- * of SUM.
+ * Computes SUM, but returns 0 instead of NULL for a group without values. The partial results are
+ * those of SUM.
  */
 record SumOrZeroAccumulator(Accumulator sum) implements Accumulator {
   @Override

@@ -10,8 +10,9 @@ import io.nyala.spi.vector.LongVector;
 import io.nyala.spi.vector.Vector;
 
 /**
- * The functions VARIANCE and STDDEV with their variants. The state of a group consists of count,
- * sum, and sum of squared differences from the mean, updated by the method of Youngs and Cramer.
+ * Computes VARIANCE, STDDEV and their variants. The state of a group consists of the count, the
+ * sum, and the sum of squared differences from the mean. The state is updated by the method of
+ * Youngs and Cramer.
  */
 final class VarianceAccumulator implements Accumulator {
   /**

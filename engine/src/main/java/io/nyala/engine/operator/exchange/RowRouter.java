@@ -121,7 +121,7 @@ public final class RowRouter {
     }
   }
 
-  /** Sends the rows that are held back to form larger batches. */
+  /** Sends all rows that the router has held back while it was forming larger batches. */
   void flush() {
     coalescer.flush();
   }

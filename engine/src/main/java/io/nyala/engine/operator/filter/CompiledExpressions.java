@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompiledExpressions implements ProcessorFactory {
   /**
-   * The threshold for selective decoding, in which columns that the filter does not read are
-   * decoded only for the rows that pass the filter. Selective decoding is used if at most {@code 1
-   * / SELECTIVE_FILTER_DIVISOR} of the rows pass.
+   * The threshold for selective decoding. With selective decoding, the columns that the filter does
+   * not read are decoded only for the rows that pass the filter. Selective decoding is used if at
+   * most {@code 1 / SELECTIVE_FILTER_DIVISOR} of the rows pass.
    */
   private static final int SELECTIVE_FILTER_DIVISOR = 4;
 

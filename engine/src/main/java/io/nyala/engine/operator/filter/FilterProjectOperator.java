@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Filters and projects each batch with a {@link FilterProjectProcessor}. The operator can also
- * apply runtime filters, which joins derive from the keys of their build side. It accepts no input
- * until these filters are ready. If expressions produce long strings, the operator processes fewer
- * rows at a time, down to a single row.
+ * apply runtime filters, which joins derive from the keys of their build side. The operator accepts
+ * no input until these filters are ready. If expressions produce long strings, the operator
+ * processes fewer rows at a time, down to a single row.
  */
 public final class FilterProjectOperator implements Operator {
   /**

@@ -8,8 +8,8 @@ import io.nyala.spi.vector.VectorBatch;
 public interface FilterProjectProcessor {
   /**
    * Applies the filter and then the runtime filters, which drop rows that cannot match in a later
-   * join. Returns the projections of the remaining rows. The result may be empty. It has no lazy
-   * (not yet decoded) columns. If no row passes, only the columns that the filters read are
+   * join. Returns the projections of the remaining rows. The result may be empty. The result has no
+   * lazy (not yet decoded) columns. If no row passes, only the columns that the filters read are
    * decoded.
    *
    * @throws io.nyala.spi.error.NyalaException if the evaluation of an expression fails for a row

@@ -6,7 +6,7 @@ package io.nyala.engine.operator.join;
  * @param isEmpty whether the build side is empty after the join has dropped the rows that can never
  *     match, such as rows with a NULL key
  * @param hasNullKeys whether any build row has a NULL join key. Keys that are compared with the
- *     null-safe {@code <=>} are ignored. The value is meaningful only for kinds of join that do not
+ *     null-safe {@code <=>} are ignored. This flag is meaningful only for join types that do not
  *     drop build rows with a NULL key, such as a RIGHT join.
  */
 record BuildSummary(boolean isEmpty, boolean hasNullKeys) {}

@@ -59,6 +59,7 @@ public final class JoinBridge {
   /** Number of probing drivers that have neither finished probing nor closed. */
   private int unfinishedProbeDrivers;
 
+  /** Number of probing drivers that have not closed. */
   private int openProbeDrivers;
 
   /** Number of operators that have not closed: one per probing driver, plus the build operator. */
@@ -87,6 +88,7 @@ public final class JoinBridge {
    */
   private @Nullable OperatorContext contextToFreeTableAfterSpill;
 
+  /** Whether {@link #tryAllowSkippingProbeInput} has returned true. */
   private boolean maySkipProbeInput;
 
   /**
@@ -109,8 +111,8 @@ public final class JoinBridge {
 
   /**
    * Registers a very frequent (skewed) key whose build rows another task has copied to this task.
-   * The copy lets several tasks share the work for the key's probe rows. From then on, any driver
-   * of this task may receive probe rows with this key.
+   * With such copies, several tasks can each join a share of the probe rows that have this key.
+   * From then on, any driver of this task may receive probe rows with this key.
    *
    * @return false if the key is rejected. A key is rejected if a driver has already closed, or if
    *     {@link #tryAllowSkippingProbeInput} has allowed drivers to stop reading their input. In
@@ -238,8 +240,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Throws the error if writing the table to disk has failed. The table cannot be used then,
-   * because some rows are both in memory and on disk.
+   * Throws an exception if writing the table to disk has failed. After such a failure the table
+   * cannot be used, because some rows are both in memory and on disk.
    */
   private synchronized void throwIfSpillFailed() {
     NyalaException failed = spillFailure;
@@ -356,8 +358,8 @@ public final class JoinBridge {
   }
 
   /**
-   * Called when no driver needs the table any more. If rows were spilled, frees the table and lets
-   * the drivers start to join the spilled partitions. Otherwise does nothing.
+   * Frees the table and lets the drivers start to join the spilled partitions. Does nothing if no
+   * rows were spilled. Call this method when no driver needs the table any more.
    */
   void freeTableAndStartSpilledJoin(OperatorContext context) {
     SpilledJoin onDisk;

@@ -55,8 +55,8 @@ public final class JoinBuildOperator extends SpillingOperator {
   private @Nullable SpilledJoin spilledJoin;
   private @Nullable PartitionBuffer rowsBufferedForSpill;
 
-  // The rows that stay in memory after a write. A spill thread sets the field, and the operator
-  // reads it after the write has ended.
+  // The rows of the partitions that a spill leaves in memory. A spill thread sets this field, and
+  // the operator reads the field after the spill has ended.
   private @Nullable RowStore rowsKeptInMemory;
 
   // The running parallel build of the hash table, or null if there is none. The threads of the
@@ -145,8 +145,8 @@ public final class JoinBuildOperator extends SpillingOperator {
   }
 
   /**
-   * Adds the rows {@code positions[0…rowCount-1]} to the rows in memory, or the first {@code
-   * rowCount} rows if {@code positions} is null.
+   * Appends {@code rowCount} input rows to the rows in memory. The array {@code positions} selects
+   * the input rows. If the array is null, the first {@code rowCount} rows are appended.
    */
   private void append(
       RowStore store,
@@ -297,16 +297,16 @@ public final class JoinBuildOperator extends SpillingOperator {
   }
 
   /**
-   * Returns the "has matched" flag of each build row for the spill file, or null if the join does
-   * not track matches. All flags are false, because probing has not started.
+   * Returns a predicate that gives the "has matched" flag to store with each spilled build row, or
+   * null if the join does not track matches. All flags are false, because probing has not started.
    */
   private @Nullable IntPredicate initialMatchedFlags() {
     return properties.tracksBuildMatches() ? row -> false : null;
   }
 
   /**
-   * Writes the rows of the partitions that were chosen for spilling to disk, and copies the other
-   * rows to {@code remainingRows}. Runs on a spill thread.
+   * Spills the rows of the partitions that are marked as being on disk, and copies the other rows
+   * to {@code remainingRows}. Runs on a spill thread.
    */
   private void spillChosenPartitions(SpilledJoin target, RowStore store, RowStore remainingRows) {
     int[] numbers = new int[Math.min(store.size(), PartitionFiles.ROWS_PER_WRITE)];

@@ -131,7 +131,7 @@ final class JoinKeyEncoder {
     return range < 0 || range == Long.MAX_VALUE ? null : new KeyRange(minValue, range, stride);
   }
 
-  /** Returns whether equal codes mean equal keys. */
+  /** Returns whether the exact encoding is used, in which equal codes imply equal keys. */
   boolean isExact() {
     return keyRanges != null;
   }

@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Outer, semi, anti and mark (IN subquery) joins also emit probe rows that are not paired with a
  * build row. Whether and how such a row is emitted depends on whether it has a match in any of the
  * tables. Such probe rows are therefore returned only after the batch has been joined with the last
- * table. Memory is charged to the operator's account. Not thread-safe.
+ * table. This object reserves its memory in the memory account of the join operator. Not
+ * thread-safe.
  */
 final class JoinOutput {
   /**
-   * The width of the output rows is estimated only from a sample of at least this many pairs. If a
-   * step may check fewer pairs than that ({@link #candidateLimit}), a sample of that smaller size
-   * is accepted.
+   * Minimum number of matching pairs from which the byte size of an output row is estimated. If
+   * {@link #candidateLimit} is smaller than this number, {@code candidateLimit} is the minimum
+   * instead.
    */
   private static final int MIN_SAMPLE_PAIRS = 100;
 
@@ -128,8 +129,8 @@ final class JoinOutput {
   }
 
   /**
-   * Returns the next result rows of the batch. Returns null when the batch has been processed;
-   * {@link #isIdle} is true then.
+   * Returns the next result rows for the current probe batch. Returns null when the probe batch has
+   * been processed; after that, {@link #isIdle} returns true.
    */
   @Nullable VectorBatch next() {
     ProbeBatch current = currentProbeBatch;
@@ -205,8 +206,8 @@ final class JoinOutput {
   }
 
   /**
-   * Returns as many of the pending pairs as fit into one batch. Their memory is reserved before the
-   * batch is created.
+   * Returns as many of the pending pairs as fit into one batch. The memory for the batch is
+   * reserved before the batch is created.
    */
   private VectorBatch emitPendingPairs(VectorBatch batch, JoinTable joinTable) {
     int count = pendingPairCount;

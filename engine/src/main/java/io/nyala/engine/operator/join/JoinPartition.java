@@ -6,8 +6,8 @@ import io.nyala.engine.spill.SpillFile;
  * One partition of a spilled join: a file of build rows and a file of probe rows. Both sides are
  * partitioned by the hash of their keys, so these rows cannot match rows of other partitions.
  *
- * @param level 0 for a partition of the join's input, 1 for a partition that was split from a level
- *     0 partition, and so on
+ * @param level how often the rows were partitioned again: 0 for a partition of the join's input, 1
+ *     for a partition that was split from a level 0 partition, and so on
  */
 record JoinPartition(SpillFile build, SpillFile probe, int level) implements AutoCloseable {
   /**

@@ -27,10 +27,10 @@ final class JoinPartitioning {
       int level,
       int partitionCount,
       int[] partitionNumbers) {
-    // Two hashes have already selected these rows: the hash of their keys chose this task, and its
-    // rehash (a hash of that hash) chose this thread. Partitioning the rows again by either
-    // hash would fill only a few partitions. So level 0 rehashes twice, and each
-    // further spill level rehashes once more.
+    // Two hashes have already selected these rows: the hash of their keys assigned them to this
+    // task, and its rehash (a hash of that hash) assigned them to this thread. Partitioning the
+    // rows again by either hash would fill only a few partitions. So level 0 rehashes twice, and
+    // each further spill level rehashes once more.
     for (int i = 0; i < level + 2; i++) {
       ColumnHash.rehash(hashes, count);
     }

@@ -71,7 +71,10 @@ public final class JoinProbeOperator implements Operator {
   /** Whether this operator has acquired the shared table for a probe batch and must release it. */
   private boolean hasAcquiredTable;
 
-  /** Input rows that have been accepted but could not be probed yet. */
+  /**
+   * Input rows that have been accepted but not yet looked up in the hash table; null if there are
+   * none.
+   */
   private @Nullable VectorBatch pendingBatch;
 
   /**
@@ -84,7 +87,10 @@ public final class JoinProbeOperator implements Operator {
   private final ArrayDeque<ReplicatedKeyRows> replicatedKeyRows = new ArrayDeque<>();
   private @Nullable PartitionBuffer probeSpillBuffer;
   private @Nullable PartitionJoin partitionJoin;
+
+  /** Whether {@link #finish} has been called, so that no more input will arrive. */
   private boolean finishing;
+
   private boolean closed;
 
   public JoinProbeOperator(
@@ -442,8 +448,8 @@ public final class JoinProbeOperator implements Operator {
   }
 
   /**
-   * Returns true when all rows have been joined. Also returns true before the input has ended if
-   * the build side is empty and this kind of join has no result without build rows.
+   * Returns true when all rows have been joined. An empty build side makes the result of some join
+   * kinds empty. In that case, this method can return true before the input has ended.
    */
   @Override
   public boolean isFinished() {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of a join that its build side and its probe side need.
+ * Describes a join to the operators of its build side and its probe side.
  *
  * @param probeKeys for each equality key, the index of its column on the probe side
  * @param buildKeys for each equality key, the index of its column on the build side
@@ -165,7 +165,7 @@ public record JoinProperties(
 
   /**
    * Returns one flag per row, which is true if the row has NULL in a key that is compared by {@code
-   * =}. Returns null if no row has such a key.
+   * =}. Returns null instead of an array if all flags would be false.
    */
   boolean @Nullable [] findNullKeys(DecodedColumn[] keys, int count) {
     boolean[] flags = null;

@@ -78,7 +78,9 @@ final class JoinTable {
    */
   private @Nullable RangeIndex rangeIndex;
 
+  /** Whether at least two of the inserted rows have the same code. */
   private boolean hasDuplicateCodes;
+
   private int[] nullKeyRows = {};
 
   private JoinTable(
@@ -287,7 +289,8 @@ final class JoinTable {
    * @param partShift a part has 2^partShift slots or array elements
    * @param ends receives, for each part, the index at which the part's entries end in {@code
    *     sorted}, relative to {@code offset}. Rows without a code, such as rows with a NULL key,
-   *     come after the last part; the array has one extra element for their end
+   *     come after the last part; an extra last element of the array receives the index at which
+   *     those rows end
    * @param sorted receives one entry per row (its code and row number in one long), starting at
    *     {@code offset}
    */
@@ -464,8 +467,8 @@ final class JoinTable {
   }
 
   /**
-   * Marks rows as matched. Several threads may call it at the same time, because all set the same
-   * flag.
+   * Marks rows as matched. Several threads may call this method at the same time, because all
+   * threads set the same flag value.
    */
   void markMatched(int[] matchedRows, int count) {
     for (int i = 0; i < count; i++) {

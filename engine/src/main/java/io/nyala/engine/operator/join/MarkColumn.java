@@ -22,7 +22,10 @@ final class MarkColumn {
     this.verifier = verifier;
   }
 
-  /** Returns the result column. Call it after the batch has been joined with all build rows. */
+  /**
+   * Returns the result of IN for each probe row. Call this method after the probe batch has been
+   * joined with all build rows.
+   */
   static LongVector of(ProbeBatch probe) {
     boolean[] unknown = Objects.requireNonNull(probe.hasUnknownComparison);
     int size = probe.batch.size();

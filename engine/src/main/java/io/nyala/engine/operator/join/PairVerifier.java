@@ -65,8 +65,9 @@ final class PairVerifier {
   }
 
   /**
-   * Sets {@code unknown} for each probe row that has a possible match: a pair in which no
-   * comparison is false, but some comparison may be unknown because of a NULL.
+   * Sets the flag in {@code unknown} for each probe row that has a possible match. A possible match
+   * is a pair in which no comparison is false, but some comparison may be unknown because of a
+   * NULL.
    */
   void markPossibleMatches(
       ProbeBatch probe,

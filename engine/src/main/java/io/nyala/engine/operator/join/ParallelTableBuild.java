@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The input is divided into <em>ranges</em> of consecutive rows, and the hash table into
  * <em>parts</em> of consecutive slots. The first phase combines the join keys of each row into one
- * number, the row's <em>code</em>, which determines the row's slot. The first phase also sorts the
- * codes of each range by part, that is, by the part in which each code's slot lies. The second
- * phase inserts the rows into the table, part by part. A driver performs one <em>step</em> at a
- * time, which handles one range or one part:
+ * number, the row's <em>code</em>, which determines the row's slot. The first phase also groups the
+ * codes of each range by the part that contains their slot. The second phase inserts the rows into
+ * the table, part by part. A driver performs one <em>step</em> at a time. A step handles one range
+ * in the first phase, or one part in the second phase:
  *
  * <pre>
  *   first phase writes:   | codes of range 0, sorted by part | codes of range 1, sorted by part | …
@@ -48,7 +48,8 @@ final class ParallelTableBuild {
   private static final int ROWS_PER_SORT_BLOCK = 4096;
 
   /**
-   * Base-2 logarithm of the preferred number of slots in a part. That many slots take half a MiB.
+   * Base-2 logarithm of the preferred number of slots in a part. A part of the preferred size takes
+   * half a MiB.
    */
   private static final int PREFERRED_PART_SHIFT = 16;
 

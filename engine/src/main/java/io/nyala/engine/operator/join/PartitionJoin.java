@@ -42,7 +42,10 @@ final class PartitionJoin {
     LOADING,
     /** Reads probe rows. */
     PROBING,
-    /** Emits the unmatched build rows of the table or, for a RIGHT_SEMI join, the matched ones. */
+    /**
+     * Emits the unmatched build rows of the current chunk or, for a RIGHT_SEMI join, the matched
+     * ones.
+     */
     EMITTING_BUILD_ROWS,
     /** Divides the partition into smaller ones. */
     REPARTITIONING,
@@ -91,7 +94,10 @@ final class PartitionJoin {
   private int chunkIndex;
 
   private @Nullable SpillReader probeReader;
+
+  /** The row number, within the probe file, of the first row of the current probe batch. */
   private long probeBatchStartRow;
+
   private final @Nullable RowBitmap matchedProbeRows;
 
   /** For a mark join (IN subquery), the probe rows for which a comparison gave NULL. */
@@ -211,7 +217,10 @@ final class PartitionJoin {
     return true;
   }
 
-  /** Adds a batch to the build rows. Returns false if there is no memory for it. */
+  /**
+   * Adds a batch of build rows to the current chunk. Returns false if there is no memory for the
+   * batch.
+   */
   private boolean tryAddToChunk(RowStore store, VectorBatch batch) {
     int count = batch.size();
     DecodedColumn[] columns =
@@ -460,7 +469,8 @@ final class PartitionJoin {
 
   /**
    * Frees the rows in memory, and notifies {@link SpilledJoin} that this partition is done. If the
-   * partition was split, also hands over its child partitions.
+   * partition was split, the notification includes the child partitions, which still have to be
+   * joined.
    */
   void close() {
     boolean wasRepartitioned = step == Step.DONE && !children.isEmpty();

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds, for each row of a probe batch, the build rows that may match it (its candidates). This
  * class looks up the first candidate of every probe row at once, and then returns the candidates
- * row by row. The iteration can stop after any candidate and resume there. Without equality keys
- * the candidates come from a {@link RangeIndex}, or are all build rows.
+ * row by row. The iteration can stop after any candidate and resume there. In a join without
+ * equality keys, a {@link RangeIndex} supplies the candidates. If there is no such index, every
+ * build row is a candidate.
  */
 final class ProbeBatch {
   private static final int BEFORE_FIRST_CANDIDATE = -2;
@@ -80,7 +81,10 @@ final class ProbeBatch {
     }
   }
 
-  /** Returns the heap bytes that this object takes in addition to the batch. */
+  /**
+   * Returns the heap bytes that an instance needs for this many probe rows, in addition to the
+   * batch itself.
+   */
   static long bytes(int rows) {
     return 32L * rows;
   }

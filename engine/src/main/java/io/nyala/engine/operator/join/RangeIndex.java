@@ -35,8 +35,8 @@ final class RangeIndex {
 
   /**
    * Whether the prefixes of the sort column are exact, which means that equal prefixes imply equal
-   * values. Only then may a strict comparison ({@code <} or {@code >}) skip the build rows whose
-   * prefix equals that of the probe value.
+   * values. Only with exact prefixes may a strict comparison ({@code <} or {@code >}) skip the
+   * build rows that have the same prefix as the probe value.
    */
   private final boolean hasExactSortColumnPrefixes;
 
@@ -97,8 +97,9 @@ final class RangeIndex {
       boolean isLowerLimit = keys.limitsOfSecondColumn().get(0).isLowerLimit();
       for (int i = 0; i < size && !isLowerLimit; i++) {
         values[i] =
-            ~values[i]; // Inverting the bits reverses the order, so that block maxima also serve an
-        // upper limit.
+            ~values[
+                i]; // Inverting the bits reverses the order. This turns an upper limit into a lower
+        // limit, which the block maxima can check.
       }
       maxima = computeMaxima(values);
     }

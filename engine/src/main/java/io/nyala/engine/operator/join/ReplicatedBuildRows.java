@@ -35,7 +35,7 @@ public final class ReplicatedBuildRows {
   private final CancellationToken cancellation;
 
   /**
-   * Creates the object that exports and imports build rows for one task of a join.
+   * Creates an instance for one task of a join.
    *
    * @param memory accounts for the imported rows and for rows that are being exported; the caller
    *     closes it
@@ -83,8 +83,8 @@ public final class ReplicatedBuildRows {
    * an empty Optional if the rows cannot be exported, for example because there are too many of
    * them or because the join has spilled build rows.
    *
-   * @param keyIndexes the join keys from which {@code hash} is computed, in hashing order; each
-   *     element is an index into the join's list of keys
+   * @param keyIndexes the join keys from which {@code hash} is computed, in the order in which they
+   *     are hashed; each element is an index into the join's list of keys
    */
   public Optional<byte[]> exportRows(List<Integer> keyIndexes, long hash) {
     try {

@@ -10,7 +10,7 @@ final class RowBitmap {
 
   private final LongPages words = new LongPages();
 
-  /** Returns the bytes that the bits of this many rows take. */
+  /** Returns the heap bytes of a bitmap for the given number of rows. */
   static long bytes(long rows) {
     return new LongPages().growthBytes((int) ((Math.min(rows, MAX_ROWS) + 63) >>> 6));
   }

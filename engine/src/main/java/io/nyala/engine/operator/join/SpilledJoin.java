@@ -87,8 +87,8 @@ final class SpilledJoin implements AutoCloseable {
 
   /**
    * Writes the rows of all partitions that are still in memory to disk. If the join tracks which
-   * build rows have matched, each row is written with its matched flag. Blocks, so call it on a
-   * spill thread. The table must not change during the call.
+   * build rows have matched, each row is written with its matched flag. This method blocks, so call
+   * it on a spill thread. The table must not change during the call.
    */
   void spillRemainingPartitions(JoinTable table) {
     int[] partitionNumbers = new int[Math.min(table.size(), PartitionFiles.ROWS_PER_WRITE)];

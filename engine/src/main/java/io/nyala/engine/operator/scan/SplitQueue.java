@@ -18,18 +18,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The splits of one scan in one task, with work stealing between executors. The task that gives a
- * split away is the <em>lender</em>, and the task that takes it over is the <em>borrower</em>; the
- * split is never given back. Each driver (parallel instance of the scan) takes the next split when
- * it has finished the previous one.
+ * Queues the splits of one scan in one task. A task that has run out of splits can take over splits
+ * from tasks on other executors (work stealing). The task that gives a split away is the
+ * <em>lender</em>, and the task that takes it over is the <em>borrower</em>; the split is never
+ * given back. Each driver (parallel instance of the scan) takes the next split when it has finished
+ * the previous one.
  *
  * <p>When this queue is empty, the drivers request splits from tasks on other executors, until
  * those tasks have also started all their splits. Each driver requests one split at a time, because
  * additional splits would only wait in this queue.
  *
  * <p>A lender gives a split away only after a delay, during which it may still start the split
- * itself. The lender is the better reader, because its executor is closer to the split's data and
- * may have cached that data.
+ * itself. It is better if the lender reads the split, because the lender's executor is closer to
+ * the split's data and may have cached that data.
  *
  * <p>Thread-safe.
  */
@@ -40,7 +41,10 @@ public final class SplitQueue {
    */
   private static final long LENDING_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A task on another executor that runs the same scan. This task can take over splits from it. */
+  /**
+   * A task on another executor that runs the same scan. The task that owns this queue can take over
+   * splits from the lender.
+   */
   @FunctionalInterface
   public interface Lender {
     /**
@@ -85,7 +89,7 @@ public final class SplitQueue {
   }
 
   /**
-   * Unregisters a driver. When the last driver is gone, the splits that nobody has started are
+   * Unregisters a driver. When the last driver is gone, the splits that no driver has started are
    * dropped.
    */
   void unregisterDriver() {
@@ -185,8 +189,8 @@ public final class SplitQueue {
             ? known
             : new NyalaException(
                 ErrorCode.INTERNAL_ERROR,
-                "Cannot take over part of a table scan from another executor, because the request"
-                    + " for a split failed. See the executor logs for the cause.",
+                "The request to take over a split (part of a table scan) from another executor"
+                    + " failed. See the executor logs for the cause.",
                 cause);
   }
 
@@ -221,8 +225,8 @@ public final class SplitQueue {
    * Gives a split to a task that runs on another executor and has no splits left. The split is
    * given away only after a delay, and only if this task has not started the split by then.
    *
-   * @return completes with the split whose data is closest to the other executor, or with an empty
-   *     result when this task has started or dropped its last split
+   * @return a future that completes with the split whose data is closest to the other executor, or
+   *     with an empty result when this task has started or dropped its last split
    */
   public CompletableFuture<Optional<AssignedSplit>> lend(String host, String rack) {
     Borrower borrower = new Borrower(host, rack, new CompletableFuture<>());

@@ -70,7 +70,9 @@ public final class TableAccessAuthorization {
             ErrorCode.INVALID_DECISION,
             "Cannot read table "
                 + read.table()
-                + ": the plan lets another database compute with its rows before the row filter and masks are applied. Set nyala.optimizer.disabled.phases to remote-push-down.");
+                + ": the plan lets another database process the table's rows before the row"
+                + " filter and masks are applied. Set nyala.optimizer.disabled.phases to"
+                + " remote-push-down.");
       }
     }
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The operator has returned its first batch.
- *   <li>Memory is plentiful.
+ *   <li>The query's memory limit is large enough, and memory use is not close to a limit.
  *   <li>Enough splits remain in the queue for the other parallel instances of this operator.
  * </ul>
  *
@@ -132,8 +132,8 @@ public final class TableScanOperator implements SourceOperator {
   }
 
   /**
-   * Opens the next split that the runtime filters do not exclude. Returns null if the queue has
-   * none now.
+   * Opens the next split that the runtime filters do not exclude. Returns null if the queue
+   * currently has no such split.
    */
   private @Nullable OpenSplit open(Supplier<@Nullable AssignedSplit> queue) {
     for (AssignedSplit next = queue.get(); next != null; next = queue.get()) {

@@ -4,10 +4,10 @@ import io.nyala.spi.session.CancellationToken;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stable sort of an array of {@code long} sort keys. In this class, "number" on its own always
- * means such a key. A parallel array of row numbers is reordered together with the keys. Large
- * inputs are sorted by radix sort, starting with the least significant byte; bytes that are equal
- * in all numbers are skipped. Small inputs are sorted by merge sort.
+ * A stable sort of an array of {@code long} sort keys. A parallel array of row numbers is reordered
+ * together with the keys. Large inputs are sorted by radix sort, starting with the least
+ * significant byte; bytes that are equal in all keys are skipped. Small inputs are sorted by merge
+ * sort.
  */
 public final class NumberSort {
   /** Minimum input size for radix sort. Merge sort is faster for smaller inputs. */
@@ -16,10 +16,10 @@ public final class NumberSort {
   private static final int INITIAL_RUN_LENGTH = 16;
   private static final int BYTE_MASK = 0xff;
 
-  /** Count of numbers that are processed between two checks for cancellation. */
+  /** Number of keys that are processed between two checks for cancellation. */
   private static final int CANCELLATION_CHECK_INTERVAL = 1 << 16;
 
-  /** Compares two rows whose numbers are equal. */
+  /** Compares two rows whose sort keys are equal. */
   @FunctionalInterface
   interface RowComparison {
     int compare(int leftRow, int rightRow);
@@ -31,7 +31,10 @@ public final class NumberSort {
   private final int[] scratchRows;
   private final CancellationToken cancellation;
 
-  /** Prepares to sort both arrays in place. Takes as much additional memory as the arrays. */
+  /**
+   * Prepares to sort both arrays in place. The sort needs as much additional memory as the two
+   * arrays occupy.
+   */
   public NumberSort(long[] numbers, int[] rows, CancellationToken cancellation) {
     this.numbers = numbers;
     this.rows = rows;
@@ -41,21 +44,21 @@ public final class NumberSort {
   }
 
   /**
-   * Returns a scratch array that has the same length as the array of numbers. The caller may use it
-   * between two sorts; each sort overwrites it.
+   * Returns a scratch array that has the same length as the array of sort keys. The caller may use
+   * the scratch array between two sorts; each sort overwrites its contents.
    */
   long[] scratchNumbers() {
     return scratchNumbers;
   }
 
-  /** Sorts all rows by their numbers. */
+  /** Sorts all rows by their keys. */
   public void sort() {
     sort(0, rows.length);
   }
 
   /**
    * Sorts the rows between index {@code from} (inclusive) and index {@code end} (exclusive) by
-   * their numbers.
+   * their keys.
    */
   void sort(int from, int end) {
     if (end - from < MIN_RADIX_SORT_COUNT) {
@@ -125,7 +128,7 @@ public final class NumberSort {
 
   /**
    * Sorts the range {@code from} (inclusive) to {@code end} (exclusive) with merge sort. Rows with
-   * equal numbers are ordered by {@code tieBreaker}, if it is not null. Each sort key is moved
+   * equal keys are ordered by {@code tieBreaker}, if it is not null. Each sort key is moved
    * together with its row number, so the merge reads both arrays sequentially. Looking keys up by
    * row number would need random access.
    */

@@ -55,7 +55,10 @@ final class RowSort {
     sort(0, sortedRows.length, 0, 0);
   }
 
-  /** Sorts a range of rows that are equal in all sort columns before index {@code key}. */
+  /**
+   * Sorts a range of rows by the sort columns from index {@code key} on. The rows must be equal in
+   * all earlier sort columns.
+   */
   private void sort(int from, int end, int key, int depth) {
     if (end - from < MIN_ROWS_FOR_NORMALIZED_KEYS || depth == MAX_DEPTH) {
       sortByComparison(from, end, key);
@@ -145,8 +148,8 @@ final class RowSort {
   }
 
   /**
-   * The range of a column's values. The <em>code</em> of a value is what represents the value in a
-   * normalized key: the value's difference from the smallest value, shifted right by {@code shift}
+   * The range of a column's values. In a normalized key, a value is represented by its
+   * <em>code</em>: the value's difference from the smallest value, shifted right by {@code shift}
    * bits.
    *
    * @param minValue the smallest value, which has code 0

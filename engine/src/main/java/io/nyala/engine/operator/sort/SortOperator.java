@@ -217,8 +217,7 @@ public final class SortOperator extends SpillingOperator {
     context
         .memory()
         .setReservedBytes(
-            heldBytes); // Release the memory of the batch. From here on, the caller accounts for
-    // it.
+            heldBytes); // Releases the reservation for the batch, which the caller accounts for.
     return batch;
   }
 

@@ -7,14 +7,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of batches whose rows are sorted, both within a batch and across batches. Never blocks.
+ * A stream of batches whose rows are sorted, both within a batch and across batches. Its methods
+ * never block.
  */
 interface SortedStream {
+  /** Returns the next batch, or null if no batch is available now. */
   @Nullable VectorBatch poll();
 
   boolean isFinished();
 
-  /** Returns a future that completes, never exceptionally, when {@link #poll} can make progress. */
+  /**
+   * Returns a future that completes when {@link #poll} can make progress. The future never
+   * completes exceptionally.
+   */
   CompletableFuture<Void> changed();
 
   void close();

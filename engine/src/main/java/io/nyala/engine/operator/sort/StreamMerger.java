@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges sorted streams with a tree of losers (Knuth, "The Art of Computer Programming", vol. 3,
  * 5.4.1). Each inner node stores the stream that lost the comparison there, so finding the next row
- * takes one comparison per tree level. Among equal rows, those of an earlier stream in the list are
- * returned first. The merger's memory is reserved in the memory context of the calling operator.
- * Not thread-safe.
+ * takes one comparison per tree level. If rows of different streams are equal, the rows of the
+ * stream that is listed first are returned first. The merger's memory is reserved in the memory
+ * context of the calling operator. Not thread-safe.
  */
 final class StreamMerger {
   private static final int NO_STREAM = -1;

@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns the first N rows in sorted order. It collects up to about 2 N rows and then drops all but
- * the first N. From then on it only accepts rows that come before the Nth row found so far (the
- * cutoff).
+ * Returns the first N rows in sorted order. The operator collects up to about twice N rows and then
+ * drops all but the first N. From then on it only accepts rows that come before the Nth row found
+ * so far (the cutoff).
  */
 public final class TopNOperator implements Operator {
   /**
@@ -166,8 +166,7 @@ public final class TopNOperator implements Operator {
     context
         .memory()
         .setReservedBytes(
-            heldBytes); // Release the memory of the batch. From here on, the caller accounts for
-    // it.
+            heldBytes); // Releases the reservation for the batch, which the caller accounts for.
     return batch;
   }
 

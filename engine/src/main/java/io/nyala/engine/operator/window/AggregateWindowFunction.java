@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes an aggregate function over window frames.
  *
- * <p>A long partition may not be completely in memory. The missing rows are then represented by
- * partial results (intermediate aggregation states):
+ * <p>A long window partition may be only partly in memory. The rows outside of memory are
+ * represented by partial results (intermediate aggregation states):
  *
  * <ul>
  *   <li>One partial result covers all earlier rows, which have been dropped from memory.
@@ -35,11 +35,14 @@ import org.jspecify.annotations.Nullable;
 final class AggregateWindowFunction extends FrameFunction {
   private final CancellationToken cancellation;
   private final boolean isFrameWholePartition;
+
+  /** Partial result of the earlier rows that were dropped from memory; null if there is none. */
   private @Nullable Accumulator droppedRowsState;
 
   /**
-   * Partial results of the spilled rows. The accumulator holds one partial result (group) per
-   * block, or a single one if the frame is the whole partition.
+   * Partial results of the spilled rows. The accumulator holds one partial result per block, with
+   * the block's index as the group number. It holds a single partial result if the frame is the
+   * whole partition.
    */
   private @Nullable Accumulator spilledRowsState;
 

@@ -21,7 +21,7 @@ final class ComputedRows {
 
   /**
    * Computes the functions for the rows {@code from} (inclusive) to {@code end} (exclusive) of the
-   * slice.
+   * slice, which holds the sorted rows that are in memory.
    */
   ComputedRows(
       OperatorContext context,

@@ -25,7 +25,7 @@ final class DistinctAggregateWindowFunction extends WindowFunction {
     return slice.isEndOfPartition() ? slice.rows().size() : 0;
   }
 
-  /** Returns false, because no rows of the partition may be written to disk. */
+  /** Returns false, because this function needs all rows of the partition in memory. */
   @Override
   boolean allowsSpillingLaterRows() {
     return false;

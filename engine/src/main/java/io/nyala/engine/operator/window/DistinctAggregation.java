@@ -116,10 +116,11 @@ final class DistinctAggregation {
   /**
    * Computes aggregates for frames whose start and end only move forward from row to row.
    *
-   * <p>A ring buffer holds one row for each distinct value in the current frame. It has at least as
-   * many slots as the widest frame has rows. The slots are the leaves of a binary tree. Each node
-   * has a <em>state</em>, which is the partial result of the rows below that node. The state of the
-   * root gives the result for the frame. Each row enters and leaves the ring at most once.
+   * <p>A ring buffer holds one row for each distinct value in the current frame. The ring has at
+   * least as many slots as the widest frame has rows. The slots are the leaves of a binary tree.
+   * Each node has a <em>state</em>, which is the partial result of the rows below that node. The
+   * state of the root gives the result for the frame. Each row enters and leaves the ring at most
+   * once.
    *
    * <p>A <em>change</em> is the event that one row enters or leaves the ring. All changes are
    * determined first. Then the tree is computed level by level, for all changes at once.

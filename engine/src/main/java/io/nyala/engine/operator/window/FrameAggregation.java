@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes aggregates over window frames with a tree of partial results (Leis et al., "Efficient
- * Processing of Window Functions in Analytical SQL Queries", 2015). A node of level k holds the
- * partial result of {@code FANOUT^k} consecutive rows. So the result for a frame of n rows is
+ * Processing of Window Functions in Analytical SQL Queries", 2015). A tree node on level k holds
+ * the partial result of {@code FANOUT^k} consecutive rows. So the result for a frame of n rows is
  * merged from O(log n) partial results. A position is the index of a row in sorted order. One tree
  * covers all partitions, which is correct because a frame never crosses a partition boundary. Rows
  * and partial results are merged in batches, not one by one.
@@ -147,8 +147,8 @@ final class FrameAggregation {
    * rows may be on disk.
    *
    * @param droppedRowsState partial result of the dropped rows, or null if no frame includes them.
-   *     Frames include dropped rows only if they begin at the start of the partition, so either all
-   *     frames include these rows or none does.
+   *     A frame includes the dropped rows only if it begins at the start of the partition, so
+   *     either all frames include these rows or none does.
    * @param spilledRowsState partial result of the rows on disk, or null if no frame includes them
    * @param firstPositionWithSpilledRows the first position whose frame includes the rows on disk.
    *     The frames of all later positions include these rows too.
@@ -221,7 +221,10 @@ final class FrameAggregation {
     };
   }
 
-  /** Merges one partial result into the results of several positions. */
+  /**
+   * Merges the partial result {@code state}, unless it is null, into the result of each position
+   * from {@code from} (inclusive) to {@code to} (exclusive).
+   */
   private void mergeIntoPositions(
       Accumulator result, int from, int to, DecodedColumn @Nullable [] state, long heldBytes) {
     if (state == null) {

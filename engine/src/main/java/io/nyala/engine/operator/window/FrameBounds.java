@@ -116,8 +116,8 @@ record FrameBounds(int[] start, int[] end) {
   /**
    * Finds the bounds of RANGE frames with an offset, by binary search over the values of the single
    * ORDER BY key. The values are sorted within each partition, with NULLs at one end. If the
-   * current row's key is NULL, the offset is ignored: a start bound is then the first row with a
-   * NULL key, and an end bound is the last such row.
+   * current row's key is NULL, the offset is ignored: a start bound is the partition's first row
+   * with a NULL key, and an end bound is the last such row.
    */
   private static final class OrderKeyIndex {
     private final SortedRows rows;
@@ -132,8 +132,8 @@ record FrameBounds(int[] start, int[] end) {
     private final long[] longKeys;
 
     /**
-     * The second part of each key: the nanoseconds of a timestamp, or the lower 64 bits of a
-     * 128-bit decimal.
+     * The less significant part of each key: the nanoseconds of a timestamp, or the lower 64 bits
+     * of a 128-bit decimal.
      */
     private final long[] lowerKeyParts;
 

@@ -5,8 +5,8 @@ import io.nyala.spi.plan.WindowFrame;
 import io.nyala.spi.plan.WindowFrame.BoundKind;
 
 /**
- * A window function over the rows of a frame. If a partition is too long to be in memory as a
- * whole, the function needs the following rows in memory:
+ * Base class of the window functions that compute their result from the rows of a window frame. If
+ * a partition is too long to be in memory as a whole, the function needs these rows in memory:
  *
  * <ul>
  *   <li>the rows from the start of the frame to the current row, unless the frame starts at
@@ -15,9 +15,9 @@ import io.nyala.spi.plan.WindowFrame.BoundKind;
  * </ul>
  *
  * <p>The rows after the current row can instead be spilled to disk, if the function summarizes them
- * first (see {@link WindowFunction#summarizeSpilledBlock}). Such a summary is possible if the frame
- * ends at UNBOUNDED FOLLOWING or at the current row's last peer. Peers are rows with equal ORDER BY
- * keys.
+ * first (see {@link WindowFunction#summarizeSpilledBlock}). A summary holds the contribution of the
+ * spilled rows to the function's result. Summarizing is possible if the frame ends at UNBOUNDED
+ * FOLLOWING or at the current row's last peer. Peers are rows with equal ORDER BY keys.
  */
 abstract class FrameFunction extends WindowFunction {
   final WindowCall call;

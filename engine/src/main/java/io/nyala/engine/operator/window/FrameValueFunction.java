@@ -11,7 +11,7 @@ import java.util.BitSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The functions first_value and last_value, with or without IGNORE NULLS. */
+/** Computes the window functions first_value and last_value, with or without IGNORE NULLS. */
 final class FrameValueFunction extends FrameFunction {
   private static final int NONE = -1;
 
@@ -34,10 +34,11 @@ final class FrameValueFunction extends FrameFunction {
   private final ColumnStore spilledBlockValues;
 
   /**
-   * For each spilled block, locates the function's value among the rows from the start of that
-   * block to the end of the frame. An entry is an index into {@link #spilledBlockValues} plus 1, or
-   * 0 if these rows have no value. The frame may end in a later block. One entry per block
-   * suffices, because all frames that reach from memory into the block end at the same row.
+   * One entry per spilled block. The entry identifies the first (for first_value) or last (for
+   * last_value) value among the rows from the start of that block to the end of the frame. An entry
+   * is an index into {@link #spilledBlockValues} plus 1, or 0 if these rows have no value. The
+   * frame may end in a later block. One entry per block suffices, because all frames that reach
+   * from memory into the block end at the same row.
    */
   private final IntPages valueIndexByBlock = new IntPages();
 
@@ -156,8 +157,8 @@ final class FrameValueFunction extends FrameFunction {
   }
 
   /**
-   * Updates the entry of each spilled block, so that it also covers the later blocks of the same
-   * frame.
+   * Updates each spilled block's entry in {@link #valueIndexByBlock}, so that the entry also covers
+   * the later blocks of the same frame.
    */
   @Override
   void onAllBlocksSummarized(int blocks, BitSet peerOnlyBlocks, LongConsumer reserve) {

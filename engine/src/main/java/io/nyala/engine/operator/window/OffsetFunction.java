@@ -4,8 +4,8 @@ import io.nyala.spi.plan.WindowCall;
 import io.nyala.spi.type.DataType;
 
 /**
- * The functions lag and lead: the value from a given number of rows before or after the current
- * row, or NULL if there is no such row.
+ * Computes the window functions lag and lead. Their result is the value from a given number of rows
+ * before or after the current row, or NULL if there is no such row.
  */
 final class OffsetFunction extends WindowFunction {
   private static final long MAX_ROW_OFFSET = 1L << 40;

@@ -8,8 +8,8 @@ package io.nyala.engine.operator.window;
  * @param rowsBefore number of rows before the first row in memory
  * @param firstPeerIndex index at which the peer group of the first row in memory starts
  * @param peerGroupsBefore number of peer groups before the group of the first row in memory
- * @param partitionRowCount number of rows in the partition; {@link #UNKNOWN} if they have not all
- *     been counted
+ * @param partitionRowCount number of rows in the partition; {@link #UNKNOWN} if the rows have not
+ *     all been counted
  * @param peersEndIndex index at which the peer group of the last row in memory ends (exclusive);
  *     {@link #UNKNOWN} unless that group is known to continue beyond the rows in memory
  */
@@ -25,8 +25,8 @@ record PartitionContext(
   static final PartitionContext WHOLE_PARTITIONS = new PartitionContext(0, 0, 0, UNKNOWN, UNKNOWN);
 
   /**
-   * Returns a copy with a new row count and a new end of the peer group. These are the two
-   * components that depend on the rows after those in memory.
+   * Returns a copy with a new row count of the partition and a new end index of the last peer group
+   * in memory. Only these two values depend on the rows that follow the rows in memory.
    */
   PartitionContext withLaterRows(long newPartitionRowCount, long newPeersEnd) {
     return new PartitionContext(

@@ -14,7 +14,7 @@ import java.util.Map;
 final class PartitionSlice {
   /**
    * The value of {@link #nextSpilledBlock} if no spilled block follows the slice: either the
-   * partition has no further rows, or they have not been spilled.
+   * partition has no further rows, or its further rows have not been spilled.
    */
   static final int NO_BLOCK = -1;
 
@@ -31,7 +31,7 @@ final class PartitionSlice {
    *
    * @param endsPartition whether the partition ends with these rows
    * @param nextSpilledBlock index of the spilled block of rows that follows this slice, or {@link
-   *     #NO_BLOCK}. If there is such a block, the functions have already {@linkplain
+   *     #NO_BLOCK}. If there is such a block, the window functions have already {@linkplain
    *     WindowFunction#summarizeSpilledBlock summarized} all spilled blocks.
    * @param nextBlockStartsWithPeers whether that block begins with rows that have the same ORDER BY
    *     keys as the last row of this slice

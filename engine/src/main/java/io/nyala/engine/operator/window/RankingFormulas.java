@@ -58,8 +58,8 @@ final class RankingFormulas {
   }
 
   /**
-   * Distributes the rows over buckets numbered from 1. If the rows cannot be divided evenly, the
-   * first buckets have one row more.
+   * Computes ntile, which distributes the rows of a partition over buckets numbered from 1. If the
+   * rows cannot be divided evenly, the first buckets have one row more.
    */
   static WindowResult ntile(SortedRows rows, long buckets) {
     return longResult(

@@ -3,9 +3,9 @@ package io.nyala.engine.operator.window;
 import io.nyala.spi.plan.WindowCall;
 
 /**
- * The functions row_number, rank, dense_rank, percent_rank, cume_dist and ntile. They depend on the
- * position of a row in its partition, and percent_rank, cume_dist and ntile also depend on the size
- * of the partition.
+ * Computes the window functions row_number, rank, dense_rank, percent_rank, cume_dist and ntile.
+ * They depend on the position of a row in its partition, and percent_rank, cume_dist and ntile also
+ * depend on the size of the partition.
  */
 final class RankingFunction extends WindowFunction {
   private final WindowCall call;

@@ -7,13 +7,13 @@ import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of lag, lead, first_value or last_value: each result is copied from a column of
- * another row, the source row. A position is the index of a row in sorted order.
+ * The result of lag, lead, first_value or last_value: the value for each row is copied from a
+ * column of another row, called the source row. A position is the index of a row in sorted order.
  *
  * <p>The source rows are normally in memory. However, a long partition may be only partly in
  * memory. In that case first_value and last_value can need two more rows: an earlier row that has
- * been dropped, and a later row that is still on disk. The values of these two rows are passed
- * separately.
+ * been dropped from memory, and a later row that is still on disk. The values of these two rows are
+ * passed separately.
  */
 final class RowValueResult implements WindowResult {
   /** Marks a position without a source row. Its result is NULL. */

@@ -49,8 +49,8 @@ final class SortedRowQueue {
    * Removes the first {@code count} rows by copying the remaining rows to a new store. Afterwards
    * only the memory of the new store is reserved.
    *
-   * @param reservedBytes bytes that are reserved before the call, including those of the old store.
-   *     They stay reserved during the copy.
+   * @param reservedBytes bytes that are reserved before the call, including the bytes of the old
+   *     store. These bytes stay reserved during the copy.
    */
   void dropFirst(int count, long reservedBytes) {
     RowStore oldStore = store;

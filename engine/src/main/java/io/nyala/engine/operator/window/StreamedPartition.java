@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes window functions over one long partition, a part at a time. The rows come from the
- * window operator's sort. A result is returned as soon as later rows cannot change it. Rows are
- * dropped when no later result needs them.
+ * Computes window functions over one long window partition, one range of rows at a time. The rows
+ * come from the window operator's sort. A result is returned as soon as later rows cannot change
+ * it. Rows are dropped when no later result needs them.
  *
  * <p>Some results, such as ntile or a sum over the whole partition, depend on all later rows. In
  * that case the rows accumulate in memory. If memory becomes short, the rows are written to disk in
@@ -68,9 +68,9 @@ final class StreamedPartition {
   private int emittedRowCount;
 
   /**
-   * Results are computed when the rows in memory reach this size. The threshold grows if a
-   * computation lets few rows be dropped. Each computation examines all rows in memory, so a fixed
-   * threshold would have the same rows examined again and again.
+   * Results are computed when the rows in memory reach this size. The threshold grows if only few
+   * rows can be dropped after a computation. Each computation examines all rows in memory, so with
+   * a fixed threshold the same rows would be examined again and again.
    */
   private long computeThresholdBytes;
 
@@ -203,7 +203,7 @@ final class StreamedPartition {
         + (source == null ? 0 : 2 * source.largestBatchBytes());
   }
 
-  /** Records that the partition has no more rows. */
+  /** Records that the sort will deliver no more rows for this partition. */
   void endInput() {
     if (!inputEnded) {
       inputEnded = true;

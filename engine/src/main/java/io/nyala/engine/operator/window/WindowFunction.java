@@ -7,8 +7,9 @@ import java.util.BitSet;
 import java.util.function.LongConsumer;
 
 /**
- * A window function. It computes its results for one <em>slice</em> at a time: the sorted rows that
- * are in memory. A position is the index of a row in the slice. Not thread-safe.
+ * Base class of the window functions. A function computes its results for one <em>slice</em> at a
+ * time: the sorted rows that are in memory. A position is the index of a row in the slice. Not
+ * thread-safe.
  *
  * <p>A slice normally consists of whole partitions. A long partition is processed in several
  * slices, and the function keeps summaries of the rows that are not in memory:
@@ -16,8 +17,8 @@ import java.util.function.LongConsumer;
  * <ul>
  *   <li>Earlier rows: {@link #beforeRowsDropped} lets the function summarize them before they leave
  *       memory.
- *   <li>Later rows: if results depend on them and memory is short, the rest of the partition is
- *       spilled to disk in numbered <em>blocks</em> of consecutive rows. {@link
+ *   <li>Later rows: if results depend on later rows and memory is short, the rest of the partition
+ *       is spilled to disk in numbered <em>blocks</em> of consecutive rows. {@link
  *       #summarizeSpilledBlock} lets the function summarize each block before it is written. The
  *       blocks are then read back, and the results are computed.
  * </ul>
@@ -91,7 +92,7 @@ abstract class WindowFunction {
    */
   void onAllBlocksSummarized(int blockCount, BitSet peerOnlyBlocks, LongConsumer reserve) {}
 
-  /** Returns the bytes that the function holds between two slices. */
+  /** Returns the heap bytes of the state that the function keeps from one slice to the next. */
   long retainedBytes() {
     return 0;
   }

@@ -16,10 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes window functions. It sorts its input by partition and order keys, on disk if necessary.
- * Then it computes the functions over a few whole partitions at a time. A long partition is
- * processed one part at a time (see {@link StreamedPartition}). The rows are returned in sorted
- * order. All rows of a partition must go to the same instance of this operator.
+ * Computes window functions. The operator sorts its input by the PARTITION BY and ORDER BY keys,
+ * and spills to disk if necessary. Then it computes the functions over a few whole partitions at a
+ * time. A long partition is processed one part at a time (see {@link StreamedPartition}). The rows
+ * are returned in sorted order. All rows of a partition must go to the same instance of this
+ * operator.
  */
 public final class WindowOperator implements Operator {
   private static final long MAX_COMPUTE_THRESHOLD_BYTES = 1 << 20;

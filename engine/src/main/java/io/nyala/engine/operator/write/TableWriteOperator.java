@@ -36,16 +36,14 @@ public final class TableWriteOperator implements Operator {
 
   private CompletableFuture<Void> pendingAppend = NOT_BLOCKED;
 
-  /**
-   * Completes, never exceptionally, when the sink has finished the latest append, whether the
-   * append succeeded or failed.
-   */
+  /** Completes normally when the latest append to the sink has ended, even if the append failed. */
   private CompletableFuture<Void> whenAppendEnded = NOT_BLOCKED;
 
   private @Nullable CompletableFuture<SinkReport> sinkReport;
 
   /**
-   * Completes, never exceptionally, when the sink has produced its report or has failed to do so.
+   * Completes normally when the sink has produced its report, and also if the sink has failed to
+   * produce it.
    */
   private CompletableFuture<Void> whenReportEnded = NOT_BLOCKED;
 

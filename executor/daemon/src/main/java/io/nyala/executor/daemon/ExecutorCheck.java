@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the clock of a starting executor, and compares its protocol version and decision key with
- * those of the registered coordinators. The decision key is the shared secret with which
- * coordinators sign access decisions for executors.
+ * Checks a starting executor: compares its clock with ZooKeeper's clock, and compares its protocol
+ * version and decision key with those of the registered coordinators. The decision key is the
+ * shared secret with which coordinators sign access decisions, the authorizations that executors
+ * check before they access data.
  *
  * <p>A mismatch is logged but does not prevent the start, because executors are restarted before
  * coordinators during an upgrade or a key change.
@@ -48,7 +49,8 @@ final class ExecutorCheck {
             .ifPresent(
                 conflict ->
                     LOG.error(
-                        "This executor gets no work from a coordinator, because {}. Use the same version and key on both,"
+                        "This executor gets no work from a coordinator, because {}. Use the same"
+                            + " version and decision key on the executor and the coordinator,"
                             + " unless you are upgrading the cluster or changing its key.",
                         conflict));
       }

@@ -41,9 +41,10 @@ public record ExecutorConfig(
     LifecycleSettings lifecycle,
     Supplier<FileAuditLog> auditFileOpener) {
   /**
-   * The port on which the executor receives calls from Nyala's other processes.
+   * The network address and TLS settings with which the executor receives calls from Nyala's other
+   * processes.
    *
-   * @param port 0 to choose a free port
+   * @param port the port number; 0 to choose a free port
    * @param advertisedHost the host name that other processes connect to
    * @param tls TLS settings for incoming and outgoing connections; empty for no TLS
    */
@@ -90,8 +91,8 @@ public record ExecutorConfig(
   /**
    * The settings of the components that run queries.
    *
-   * @param reservedProcessors the number of processors that are kept free for resource pools below
-   *     their CPU share, while such pools have work. Pools above their share may not use these
+   * @param reservedProcessors the number of processors that are kept free while a resource pool
+   *     that is below its CPU share has work. Pools that are above their share may not use these
    *     processors; see {@link ProcessorShares#RESERVED_PROCESSORS}
    * @param functionProcesses settings of the processes that run user-defined functions
    * @param faults the faults to inject, for tests

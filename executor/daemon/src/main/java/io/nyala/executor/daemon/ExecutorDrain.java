@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class ExecutorDrain implements Drain.Work {
   /**
-   * How long the executor keeps running after its last query. In this time, the last answers reach
-   * their coordinators, and a query that was scheduled just before the drain gets a refusal instead
-   * of a broken connection.
+   * How long the executor keeps running after its last query. During this delay, the executor's
+   * last responses can reach the coordinators. Also, a query that was scheduled just before the
+   * drain gets a refusal instead of a broken connection.
    */
   private static final long EXIT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The main class of the executor process, with the arguments {@code --conf DIR}. The exit status is
- * 0 after a drain (graceful shutdown), 2 for an invalid configuration, 1 if the executor cannot
- * start for another reason, and 3 after a fatal error of the JVM, such as an OutOfMemoryError.
+ * The main class of the executor process. It expects the arguments {@code --conf DIR}, which name
+ * the configuration directory. The exit status is 0 after a drain (graceful shutdown), 2 for an
+ * invalid configuration, 1 if the executor cannot start for another reason, and 3 after a fatal
+ * error of the JVM, such as an OutOfMemoryError.
  */
 public final class ExecutorMain {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorMain.class);

@@ -72,8 +72,8 @@ public final class ExecutorProcess implements AutoCloseable {
    * Starts an executor: logs in to Kerberos, opens its port and registers in ZooKeeper.
    *
    * @param confDirectory directory with Hadoop's site files
-   * @param startupTimeout how long to wait for ZooKeeper. The same limit applies to HDFS while the
-   *     executor checks that it may impersonate users.
+   * @param startupTimeout how long to wait for ZooKeeper. The same timeout applies to the check
+   *     whether HDFS allows the executor to impersonate users.
    * @param onFatalError called when a worker thread hits a fatal error; must end the process
    * @throws io.nyala.spi.error.NyalaException if a component cannot start; components that were
    *     started before are closed
@@ -173,7 +173,8 @@ public final class ExecutorProcess implements AutoCloseable {
                   "executor", drain, settings.drainTimeout(), drainAudit, LOG::info)));
     } catch (IOException e) {
       LOG.error(
-          "The command 'nyala drain' will not work for this process: cannot create its socket in the directory nyala.work.dir",
+          "The command 'nyala drain' will not work for this process: cannot create its socket in"
+              + " the directory nyala.work.dir",
           e);
     }
   }

@@ -5,7 +5,7 @@ import io.nyala.spi.error.NyalaException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Finds the name by which other machines can reach this one. */
+/** Finds the name by which other machines can reach this machine. */
 final class LocalHost {
   private LocalHost() {}
 

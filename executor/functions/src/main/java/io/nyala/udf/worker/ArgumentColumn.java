@@ -45,7 +45,7 @@ abstract class ArgumentColumn {
 
   /**
    * Returns the value of a row. The returned object is reused, so it is valid only until the next
-   * call. Returns null for NULL.
+   * call. Returns null if the value is SQL NULL.
    */
   final @Nullable Object get(int row) {
     FlatVector values = java.util.Objects.requireNonNull(vector);

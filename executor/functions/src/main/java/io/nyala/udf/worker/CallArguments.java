@@ -94,7 +94,9 @@ final class CallArguments {
     return nonConstantArguments.isEmpty();
   }
 
-  /** Reads the next batch: one vector for each argument that is a column. */
+  /**
+   * Reads the next batch of rows, which has one vector for each argument that is not a constant.
+   */
   void readColumns(WireReader in, int rows) {
     for (NonConstantArgument column : nonConstantArguments) {
       column.values.setVector(WorkerColumnCodec.read(in, column.type, rows));

@@ -18,9 +18,10 @@ import org.apache.hadoop.hive.ql.metadata.HiveException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes the messages that the server sends to this worker process for one evaluation. The
- * messages are processed in order, on a dedicated thread. An evaluation applies one function call
- * of a query, such as {@code f(price)}, to many batches of rows.
+ * Processes the messages of one evaluation. The server sends them to this worker process, which
+ * runs user-defined functions. The messages are processed in order, on a dedicated thread. An
+ * evaluation applies one function call of a query, such as {@code f(price)}, to many batches of
+ * rows.
  */
 final class EvaluationProcessor implements Runnable {
   private static final int MAX_ERROR_TEXT_CHARACTERS = 2_000;
@@ -30,7 +31,9 @@ final class EvaluationProcessor implements Runnable {
   private final ReplySender replies;
   private final BlockingQueue<WorkerMessage> messages = new LinkedBlockingQueue<>();
 
-  /** Null until an OPEN message has been processed successfully. */
+  /**
+   * The evaluator of the function call; null until an OPEN message has been processed successfully.
+   */
   private @Nullable Evaluator evaluator;
 
   EvaluationProcessor(int evaluationId, ClassLoader classLoader, ReplySender replies) {

@@ -20,7 +20,8 @@ interface Evaluator {
   void evaluate(WireReader rows, WireWriter values) throws HiveException;
 
   /**
-   * Tells the function that no more rows follow. The server requests this only for table functions.
+   * Tells the function that no more rows follow. The server requests this call only for table
+   * functions.
    */
   default void end() throws HiveException {}
 }

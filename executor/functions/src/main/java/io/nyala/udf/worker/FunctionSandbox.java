@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restricts what user-defined functions may do in the worker process that runs them. "Library" here
  * means the Java runtime and the jars on the worker's own class path, such as Hive's. Functions may
- * read the files of the library. They may not access other files, open sockets, start processes or
- * end the JVM.
+ * read the files of the library. Functions may not access other files, open sockets, start
+ * processes or end the JVM.
  *
  * <p>Java's security manager enforces these restrictions. It is available only before Java 24.
  *
@@ -63,8 +63,8 @@ final class FunctionSandbox {
   private FunctionSandbox() {}
 
   /**
-   * Installs the security manager, which restricts all classes that are not library code. This
-   * cannot be undone.
+   * Installs the security manager, which restricts all classes that are not library code. The
+   * installation cannot be undone.
    *
    * @return false if this Java version has no security manager
    */
@@ -93,7 +93,7 @@ final class FunctionSandbox {
 
   /**
    * A security policy that grants all permissions to the worker's own class path and the JDK, and
-   * only a few harmless ones to other classes.
+   * only a few harmless permissions to other classes.
    */
   private static final class LibraryPolicy extends Policy {
     private final Set<String> libraryPaths;

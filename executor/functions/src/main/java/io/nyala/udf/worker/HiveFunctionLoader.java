@@ -90,8 +90,8 @@ final class HiveFunctionLoader {
   /**
    * Creates the Hive evaluator that computes an aggregate's result for an empty group. Some
    * functions accept only calls with DISTINCT, and others reject such calls. This method tries a
-   * call without DISTINCT first, and a call with DISTINCT if that fails. Either call will do,
-   * because DISTINCT makes no difference for an empty group.
+   * call without DISTINCT first, and a call with DISTINCT if the first attempt fails. Both calls
+   * give the same result, because DISTINCT makes no difference for an empty group.
    */
   private static GenericUDAFEvaluator evaluatorForEmptyGroup(
       Object instance, CallArguments arguments) throws HiveException {

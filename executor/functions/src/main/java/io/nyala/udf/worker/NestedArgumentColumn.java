@@ -19,8 +19,9 @@ import org.apache.hadoop.hive.serde2.objectinspector.StandardUnionObjectInspecto
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts nested values to Hive's standard objects: ARRAY to a list, MAP to a map, STRUCT to a
- * list of its fields, and UNIONTYPE to a tag with a value.
+ * Holds a function argument of a nested type, and converts its values to Hive's standard objects:
+ * ARRAY to a list, MAP to a map, STRUCT to a list of its fields, and UNIONTYPE to a tag with a
+ * value.
  */
 final class NestedArgumentColumn extends ArgumentColumn {
   private final boolean isUnion;

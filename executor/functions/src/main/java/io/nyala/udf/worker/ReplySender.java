@@ -4,7 +4,10 @@ import io.nyala.spi.function.WorkerMessage;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/** Sends the worker process's replies to the server that started it. Thread-safe. */
+/**
+ * Sends replies from the worker process, which runs user-defined functions, to the server that
+ * started the worker. Thread-safe.
+ */
 final class ReplySender {
   private final DataOutputStream out;
 

@@ -267,7 +267,7 @@ final class ResultCollector {
     stringBytesUsed += length;
   }
 
-  /** Returns the collected values. They are valid until the next {@link #clear}. */
+  /** Returns the collected values as a vector, which is valid until the next {@link #clear}. */
   FlatVector vector() {
     return switch (type.physical()) {
       case LONG -> new LongVector(rowCount, nulls, numbers);

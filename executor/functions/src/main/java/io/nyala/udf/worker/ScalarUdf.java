@@ -15,8 +15,8 @@ interface ScalarUdf {
   /**
    * Returns the function's value for one row.
    *
-   * @param arguments the row's argument values. Each must have the form that the argument's
-   *     ObjectInspector declared when the function was initialized.
+   * @param arguments the row's argument values. Each value must be readable by the ObjectInspector
+   *     that was passed for this argument when the function was initialized.
    */
   @Nullable Object evaluate(@Nullable Object[] arguments) throws HiveException;
 }

@@ -53,8 +53,8 @@ final class WindowFrameEvaluator implements Evaluator {
 
   /**
    * Returns the arguments that the aggregate function receives for each row of a frame. A constant
-   * argument is kept. Every other argument becomes a reference to a field of the struct that
-   * represents the row.
+   * argument is passed unchanged. Every other argument becomes a reference to a field of the struct
+   * that represents the row.
    *
    * @param expressions a reference to the column that holds the frames, followed by one element per
    *     argument of the SQL call. The element of a constant argument is that constant. The element

@@ -26,8 +26,8 @@ import org.apache.hadoop.hive.serde2.typeinfo.TypeInfoUtils;
 
 /**
  * The main class of a worker process, which runs user-defined functions for the server. The worker
- * first reads the content of the functions' jars from the standard input. Its only command-line
- * argument says how many jars there are. The worker then processes the server's messages until the
+ * first reads the content of the functions' jars from the standard input. The only command-line
+ * argument is the number of these jars. The worker then processes the server's messages until the
  * input ends. The thread that reads the input never runs users' code. The process therefore exits
  * when its input ends, even if a function hangs.
  */

@@ -31,8 +31,9 @@ import org.apache.calcite.rel.RelNode;
  *     with all columns that the views' definitions refer to
  * @param tablesReadByPolicies the base tables that row filters and masks read. Users must not see
  *     this list
- * @param grantedAccess the privileges that allowed the statement. They are checked repeatedly until
- *     the client has fetched the result, because a privilege can be revoked in the meantime
+ * @param grantedAccess the privileges that allowed the statement. These privileges are checked
+ *     repeatedly until the client has fetched the result, because a privilege can be revoked in the
+ *     meantime
  * @param candidateViews materialized views that the optimizer may read instead of their source
  *     tables
  */
@@ -136,8 +137,8 @@ public record Analysis(
    *
    * @param columns the names of the columns that the statement uses, sorted
    * @param revealedColumns the columns whose values the statement can see through an Iceberg
-   *     metadata table. These are all current and former columns if the statement reads a metadata
-   *     table of this table. Otherwise the list is empty
+   *     metadata table. If the statement reads a metadata table of this table, the list contains
+   *     all current and former columns of the table. Otherwise the list is empty
    */
   public record ReadTable(
       TableName name, boolean isView, List<String> columns, List<Column> revealedColumns) {
@@ -151,7 +152,7 @@ public record Analysis(
   public sealed interface WriteDestination {}
 
   /**
-   * INSERT into a table.
+   * The destination of an INSERT into a table.
    *
    * @param staticPartition values of the leading partition columns, converted to the columns' types
    * @param dynamicPartitionColumns the remaining partition columns
@@ -171,9 +172,9 @@ public record Analysis(
   }
 
   /**
-   * UPDATE, DELETE or MERGE. Each row to write holds the new values of all columns of the table,
-   * followed by {@link io.nyala.spi.source.AcidWrite#CHANGE_COLUMNS}: the kind of change, and the
-   * id of the changed row.
+   * The destination of an UPDATE, DELETE or MERGE. Each row to write holds the new values of all
+   * columns of the table, followed by {@link io.nyala.spi.source.AcidWrite#CHANGE_COLUMNS}: the
+   * kind of change, and the id of the changed row.
    *
    * @param canInsert whether the statement can add rows
    * @param lineage for each column of the target table, the base table columns that supply its new
@@ -188,7 +189,7 @@ public record Analysis(
   }
 
   /**
-   * INSERT OVERWRITE DIRECTORY.
+   * The destination of an INSERT OVERWRITE DIRECTORY.
    *
    * @param location the normalized path
    * @param columns names and types of the columns in the files
@@ -201,7 +202,8 @@ public record Analysis(
   }
 
   /**
-   * CREATE TABLE AS. The rows hold the values of {@code columns}, then of {@code partitionColumns}.
+   * The destination of a CREATE TABLE AS. The rows hold the values of {@code columns}, followed by
+   * the values of {@code partitionColumns}.
    *
    * @param columns names and types of the new table's non-partition columns; a column of type VOID
    *     becomes STRING

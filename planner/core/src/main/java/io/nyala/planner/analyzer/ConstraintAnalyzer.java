@@ -168,7 +168,7 @@ final class ConstraintAnalyzer {
    *
    * <p>One user declares a constraint, but the constraint is evaluated in the session of every user
    * who inserts. A subquery would read tables with the inserting user's privileges. The name of a
-   * user-defined function could mean another function in the inserting user's session.
+   * user-defined function could refer to a different function in the inserting user's session.
    *
    * <p>Other programs can store constraints in the metastore without this validation. The
    * validation is therefore repeated at every INSERT.
@@ -188,8 +188,9 @@ final class ConstraintAnalyzer {
   /**
    * Adds a projection that raises an error for each row that violates a constraint. The check is
    * embedded in the expression of the first column, so it is evaluated only when a row's values are
-   * computed for writing. A filter would not be safe: the optimizer could push the filter below a
-   * WHERE or a join. The filter would then raise errors for rows that are never inserted.
+   * computed for writing. Checking in a Filter node would not be safe: the optimizer could push
+   * that filter below a WHERE or a join. The filter would then raise errors for rows that are never
+   * inserted.
    *
    * <pre>
    * rows(a, b)  →  Project(IF(enforce_constraint(a IS NOT NULL AND b &gt; 0), a, NULL), b)

@@ -26,8 +26,8 @@ import org.apache.calcite.rex.RexNode;
 /**
  * The PARTITION clause of an INSERT into an Iceberg table. The clause can list only identity
  * partition columns: the table must be partitioned by the column's value itself, not by a transform
- * such as {@code day(column)}. If the clause gives a value for a column, the source query omits
- * that column.
+ * such as {@code day(column)}. If the clause gives a value for a column, the source query of the
+ * INSERT must not supply that column.
  *
  * @param constantsByColumn the values in the clause, by column name
  * @param staticPartition the values that identify the target partition; empty unless the clause

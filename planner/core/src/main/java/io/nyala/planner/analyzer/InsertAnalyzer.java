@@ -116,8 +116,8 @@ final class InsertAnalyzer {
   }
 
   /**
-   * Returns the source of the INSERT with each DEFAULT in VALUES replaced by the column's declared
-   * default, or by NULL if the column has no default.
+   * Returns the source query of the INSERT. In a VALUES clause, each keyword DEFAULT is replaced by
+   * the column's declared default, or by NULL if the column has no default.
    */
   private Query sourceWithDefaults(Insert insert, List<Column> targetColumns, InsertRules rules) {
     Query source = insert.source();

@@ -155,7 +155,8 @@ final class MaterializedViewAnalyzer {
           ErrorCode.SEMANTIC_ERROR,
           "Cannot enable automatic rewriting for materialized view. Its query can return different"
               + " rows on each run, because it depends on the current time, random numbers, the"
-              + " session, the current user, a user-defined function or a LIMIT. Remove that part of"
+              + " session, the current user, a user-defined function or a LIMIT. Remove that part"
+              + " of"
               + " the query, or add DISABLE REWRITE");
     }
   }
@@ -236,8 +237,8 @@ final class MaterializedViewAnalyzer {
               + " is not a query. Drop the view and create it again");
     }
     // Table names must be resolved as in CREATE VIEW, which never resolves a name to a temporary
-    // table. The analyzer follows the rules of CREATE VIEW if it is given a TextReplacements with
-    // the purpose VIEW. That object also collects edits to the SQL text, which are not needed here.
+    // table. Passing a TextReplacements with the purpose VIEW makes the analyzer follow that rule.
+    // The edits to the SQL text that this object collects are not needed here.
     return analysisContext
         .withTextReplacements(new TextReplacements(TextReplacements.Purpose.VIEW))
         .analyze(query.query(), null);

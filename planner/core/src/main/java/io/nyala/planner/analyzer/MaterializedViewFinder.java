@@ -51,7 +51,10 @@ import org.apache.calcite.rex.RexSubQuery;
  * </ul>
  */
 final class MaterializedViewFinder {
-  /** Limit on the number of views that are considered, to bound the planning time. */
+  /**
+   * Maximum number of materialized views that are considered for one query. The limit bounds the
+   * planning time.
+   */
   private static final int MAX_CANDIDATES = 64;
 
   /** File formats that return every value exactly as it was written. */
@@ -99,7 +102,7 @@ final class MaterializedViewFinder {
     return candidates;
   }
 
-  /** Collects the tables that a tree scans, including those of its subqueries. */
+  /** Collects the tables that a tree scans, including the tables that its subqueries scan. */
   private static void collectScannedTables(RelNode rel, Set<TableName> tables) {
     if (rel instanceof SecureScan scan) {
       tables.add(scan.table().name());
@@ -122,8 +125,8 @@ final class MaterializedViewFinder {
   }
 
   /**
-   * Returns the view as a candidate; empty if the user may not read its unfiltered rows, or if its
-   * query is invalid or can give different rows on each run.
+   * Returns the view as a candidate; empty if the user may not read the view's unfiltered rows, or
+   * if the view's query is invalid or can give different rows on each run.
    */
   private Optional<MaterializedViewCandidate> toCandidateIfAllowed(
       TableSnapshot view, RelOptCluster cluster) {
@@ -141,8 +144,8 @@ final class MaterializedViewFinder {
               new MaterializedViewCandidate(
                   view, found.scan(), found.query(), found.lossyFields(), access.get()));
     } catch (NyalaException e) {
-      // Skips the view: its query is not valid for the current source tables, or the user may not
-      // read those tables.
+      // The view is skipped, because its query is not valid for the current source tables, or the
+      // user may not read those tables.
       return Optional.empty();
     }
   }

@@ -61,10 +61,10 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *         target [RIGHT] JOIN source      (UPDATE and DELETE: Filter(WHERE) over the target)
  * </pre>
  *
- * <p>The user needs UPDATE on the table, and none of the table's row filters or masks may apply to
- * the user. An update reads and rewrites the whole row. As in Hive, a statement that updates rows
- * therefore needs SELECT on all columns. A statement that only deletes or inserts rows needs SELECT
- * on the partition columns and on the columns that it mentions.
+ * <p>The user needs the UPDATE privilege on the table, and none of the table's row filters or masks
+ * may apply to the user. An update reads and rewrites the whole row. As in Hive, a statement that
+ * updates rows therefore needs SELECT on all columns. A statement that only deletes or inserts rows
+ * needs SELECT on the partition columns and on the columns that it mentions.
  */
 final class RowChangeAnalyzer {
   /**
@@ -97,7 +97,8 @@ final class RowChangeAnalyzer {
   private final Field rowIdField;
 
   /**
-   * The target's rows before WHERE is applied. For MERGE, the join of the target with the source.
+   * The rows of the target table before WHERE is applied. For MERGE, these are the rows of the join
+   * of the target with the source.
    */
   private final RelNode inputRows;
 
@@ -188,7 +189,7 @@ final class RowChangeAnalyzer {
     if (hasIcebergRowLineage) {
       // Iceberg's row lineage stores a permanent id for each row, and the sequence number of the
       // commit that last changed the row. An updated row keeps its id. The row's sequence number is
-      // written as NULL, which Iceberg reads as the number of the new commit.
+      // written as NULL, which Iceberg reads as the sequence number of the new commit.
       RexNode nullValue = callBuilder.literal(null, DataType.BIGINT);
       row.add(
           updateClause.isPresent()
@@ -243,10 +244,11 @@ final class RowChangeAnalyzer {
   }
 
   /**
-   * Returns the joined rows of a MERGE with their operation as the last column. The result also
-   * includes matched rows that no WHEN clause changes, because the table writer must see all
-   * matches to detect a target row that matches several source rows. As in Hive, several matches
-   * for one target row are an error even if no clause changes the row.
+   * Returns the joined rows of a MERGE with each row's operation code (insert, update, delete or
+   * keep) as the last column. The result also includes matched rows that no WHEN clause changes,
+   * because the table writer must see all matches to detect a target row that matches several
+   * source rows. As in Hive, several matches for one target row are an error even if no clause
+   * changes the row.
    */
   private RelNode buildMergeRows() {
     Scope scope = new Scope(inputRows, inputFields, null);

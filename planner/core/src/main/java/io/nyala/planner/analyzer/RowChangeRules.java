@@ -53,14 +53,16 @@ final class RowChangeRules {
             change.location(),
             "UPDATE, DELETE or MERGE on the table "
                 + change.target().name()
-                + ", because one of its columns has an unsupported type or the reserved name ROW__ID");
+                + ", because one of its columns has an unsupported type or the reserved name"
+                + " ROW__ID");
       }
     }
   }
 
   /**
-   * Checks the WHEN MATCHED clauses of a MERGE: there may be one UPDATE and one DELETE. If both are
-   * present, the first clause needs a condition. Otherwise the second clause could never apply.
+   * Checks the WHEN MATCHED clauses of a MERGE: there may be at most one UPDATE and at most one
+   * DELETE. If both are present, the first clause needs a condition. Otherwise the second clause
+   * could never apply.
    */
   static void validateMatchedClauses(List<MatchedClause> clauses) {
     long deletes = clauses.stream().filter(MatchedClause::isDelete).count();

@@ -100,12 +100,18 @@ public final class StatementAnalyzer {
             + statement.getClass().getSimpleName());
   }
 
-  /** See {@link io.nyala.planner.Planner#redactError}. */
+  /**
+   * Removes from a run-time error the details of views, row filters and masks that the user may not
+   * see. See {@link io.nyala.planner.Planner#redactError}.
+   */
   public NyalaException redactError(NyalaException failure, PlannerContext context) {
     return new ViewErrors(parser, context).redactRuntimeError(failure);
   }
 
-  /** See {@link io.nyala.planner.Planner#textWithFiltersAndMasks}. */
+  /**
+   * Rewrites the text of a statement so that it shows the row filters and column masks that apply.
+   * See {@link io.nyala.planner.Planner#textWithFiltersAndMasks}.
+   */
   public String textWithFiltersAndMasks(Statement statement, String text, PlannerContext context) {
     return analyzeInTwoPasses(
         context,
@@ -167,7 +173,9 @@ public final class StatementAnalyzer {
               ErrorCode.SAME_OUTPUT,
               insert.location(),
               "The same output cannot be present multiple times: "
-                  + (insert instanceof Statement.Insert into ? into.target().table() : "directory")
+                  + (insert instanceof Statement.Insert into
+                      ? into.target().table()
+                      : "an output directory")
                   + ". Two INSERT clauses of this statement write to the same table, partition"
                   + " or directory");
         }
@@ -189,7 +197,7 @@ public final class StatementAnalyzer {
   /**
    * Returns whether two INSERTs write the same table or the same static partition. INSERTs with
    * dynamic partitions never count as having the same target. If two such INSERTs happen to write
-   * the same partition, one writes after the other.
+   * the same partition, the writes happen one after the other.
    */
   private static boolean haveSameTarget(InsertInto a, InsertInto b) {
     return a.table().name().equals(b.table().name())
@@ -443,7 +451,10 @@ public final class StatementAnalyzer {
         analysisContext -> new MaterializedViewAnalyzer(analysisContext).analyzeRebuild(view));
   }
 
-  /** See {@link io.nyala.planner.Planner#requireUsableForQueryRewrite}. */
+  /**
+   * Checks that queries may be rewritten to read a materialized view. See {@link
+   * io.nyala.planner.Planner#requireUsableForQueryRewrite}.
+   */
   public void requireUsableForQueryRewrite(TableSnapshot view, PlannerContext context) {
     analyzeInTwoPasses(
         context,
@@ -452,7 +463,7 @@ public final class StatementAnalyzer {
 
   /**
    * Wraps the view's query in a SELECT that renames the query's columns to the declared column
-   * names. The renaming is needed because Hive, when it reads a view, looks up each of the view's
+   * names. The renaming is needed because Hive reads a view by looking up each of the view's
    * columns by name in the query's output.
    */
   private static String withRenamedColumns(

@@ -67,7 +67,8 @@ public final class AccessTracker {
 
   /**
    * The policies that were checked before reading an old version or a metadata table of an Iceberg
-   * table. They have no row filter or mask; see {@link #requireFullReadAccess}.
+   * table. Each of these policies has neither a row filter nor a mask; see {@link
+   * #requireFullReadAccess}.
    */
   private final Set<GrantedAccess.AppliedPolicy> policiesCheckedForFullRead = new LinkedHashSet<>();
 
@@ -113,8 +114,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Creates the tracker of the second pass, after {@link #checkPrivileges()}. It keeps the policies
-   * that the first pass has read.
+   * Creates the tracker of the second pass, after {@link #checkPrivileges()}. The new tracker keeps
+   * the row filters and masks that the first pass has looked up.
    */
   public AccessTracker forSecondPass() {
     return new AccessTracker(
@@ -128,8 +129,9 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user is permitted to learn whether the table exists. Call it before the catalog
-   * lookup. A user without access then gets the same error whether or not the table exists.
+   * Checks that the user is permitted to learn whether the table exists. Call this method before
+   * the catalog lookup. A user without access then gets the same error whether or not the table
+   * exists.
    */
   public void requireVisibleTable(TableName name, AuthorizationMode mode) {
     if (mode != AuthorizationMode.USER) {
@@ -145,9 +147,9 @@ public final class AccessTracker {
   }
 
   /**
-   * Checks that the user is permitted to learn whether the column exists. Call it before reporting
-   * that a column was not found. A user without access then gets the same "access denied" error
-   * whether or not the column exists.
+   * Checks that the user is permitted to learn whether the column exists. Call this method before
+   * reporting that a column was not found. A user without access then gets the same "access denied"
+   * error whether or not the column exists.
    */
   public void requireVisibleColumn(TableUse use, String column) {
     if (use.authorizationMode() != AuthorizationMode.USER) {
@@ -236,8 +238,8 @@ public final class AccessTracker {
   }
 
   /**
-   * Returns the user's row filter and masks for a table. They are looked up once, so they stay the
-   * same throughout the statement.
+   * Returns the user's row filter and masks for a table. The filter and the masks are looked up
+   * only once, so they stay the same throughout the statement.
    */
   public TablePolicy policy(TableSnapshot table) {
     return policiesByTable.computeIfAbsent(
@@ -316,7 +318,8 @@ public final class AccessTracker {
               + versionDescription
               + " of ["
               + name
-              + "]: this requires SELECT on all columns of the table, without a row filter or mask");
+              + "]: this requires SELECT on all columns of the table, without a row filter or"
+              + " mask");
     }
     grantedPrivileges.addAll(requests);
     policiesCheckedForFullRead.add(
@@ -342,8 +345,8 @@ public final class AccessTracker {
 
   /**
    * Checks that the creator of a view has no row filter or mask on the tables that the view reads.
-   * Filters and masks are looked up for the user who runs a query. Other users could therefore
-   * read, through the view, data that is hidden from its creator.
+   * The filters and masks that apply to a query are those of the user who runs it. Without this
+   * check, other users could read data through the view that is hidden from the view's creator.
    *
    * @throws NyalaException ACCESS_DENIED for the first table with a row filter or a mask on a
    *     column that the view reads
@@ -398,9 +401,9 @@ public final class AccessTracker {
   }
 
   /**
-   * Records that the plan must not be cached for later runs of the statement. This is needed if a
-   * row filter or mask uses the current time, or if the statement reads an earlier version of a
-   * table.
+   * Records that the plan must not be cached for later runs of the statement. A plan must not be
+   * cached if a row filter or mask uses the current time, or if the statement reads an earlier
+   * version of a table.
    */
   public void markPlanNotReusable() {
     isPlanNotReusable = true;
@@ -469,8 +472,8 @@ public final class AccessTracker {
 
   /**
    * Checks the privileges on every column that the SQL text has referred to so far, even if the
-   * column does not affect the result. Call it before reporting an error whose message could
-   * mention these columns.
+   * column does not affect the result. Call this method before reporting an error whose message
+   * could mention these columns.
    */
   public void checkPrivilegesOnReferencedColumns() {
     tableUses.values().forEach(use -> use.resultAffectingColumns().addAll(use.referencedColumns()));

@@ -6,18 +6,18 @@ package io.nyala.planner.authorization;
  */
 public enum AuthorizationMode {
   /**
-   * The text that the user sends: privileges are checked for every table and column, and row
-   * filters and masks apply.
+   * Applies to the SQL text that the user sends. Privileges are checked for every table and column,
+   * and row filters and masks apply.
    */
   USER,
   /**
-   * The query of a view that the user may read: no privileges are checked, but the user's row
-   * filters and masks apply.
+   * Applies to the query of a view that the user may read. No privileges are checked, but the
+   * user's row filters and masks apply.
    */
   VIEW,
   /**
-   * The text of a row filter or mask: no privileges are checked. The tables that this text reads
-   * are neither filtered nor masked.
+   * Applies to the SQL text of a row filter or mask. No privileges are checked. The tables that
+   * this text reads are neither filtered nor masked.
    */
   POLICY
 }

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * applied to it. The server checks these privileges and policies repeatedly until the client has
  * fetched the result. Revoking a privilege thus also affects running statements.
  *
- * <p>A repeated check usually reuses the previous answer. It evaluates the access policies again
+ * <p>A repeated check usually reuses the previous result. The access policies are evaluated again
  * only if the policy version or the user's groups have changed, or if a minute has passed. The time
  * limit is needed because a policy can expire without a change of version. Thread-safe.
  */
@@ -133,8 +133,8 @@ public final class GrantedAccess {
 
   /**
    * Describes the granted privileges, row filters and masks. The text does not depend on the
-   * version of the policies. It must not be shown to the user, because it contains the policies'
-   * expressions.
+   * version of the policies. The text must not be shown to the user, because it contains the
+   * policies' expressions.
    */
   public String describe() {
     Set<String> lines = new TreeSet<>();

@@ -25,7 +25,10 @@ public final class MaterializedViewStaleness {
 
   private MaterializedViewStaleness() {}
 
-  /** Returns the rewriting window in the view's table properties; empty if it has none. */
+  /**
+   * Returns the rewriting window in the view's table properties; empty if the view declares no
+   * valid window.
+   */
   public static Optional<Duration> of(TableSnapshot view) {
     return Optional.ofNullable(view.parameters().get(WINDOW_PROPERTY))
         .flatMap(MaterializedViewStaleness::parse);

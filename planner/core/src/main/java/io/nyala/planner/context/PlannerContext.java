@@ -12,7 +12,7 @@ import java.util.Map;
  * stays the same throughout the statement. There is one instance per statement, used by one thread
  * at a time.
  *
- * @param currentDatabase the database of unqualified table names, in lower case
+ * @param currentDatabase the database in which unqualified table names are looked up, in lower case
  * @param accessContext identifies the user, the query and the session for access checks and audit
  *     records
  * @param constants query id, start time, time zone and user, which are the same in every part of

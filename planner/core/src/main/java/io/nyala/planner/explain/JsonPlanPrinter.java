@@ -34,16 +34,20 @@ public final class JsonPlanPrinter {
   }
 
   /**
-   * Prints a plan with the run-time metrics. Operators then have a member {@code "actual": {"rows":
-   * …, "cpuNanos": …}}.
+   * Prints a plan with the run-time metrics. Each operator with metrics has a member {@code
+   * "actual": {"rows": …, "cpuNanos": …}}.
    *
-   * @param metricsByNodeId metrics by node id; nodes without metrics are printed without them
+   * @param metricsByNodeId metrics by node id; a node that is not in the map is printed without
+   *     metrics
    */
   public static String print(PlannedQuery query, Map<Integer, NodeMetrics> metricsByNodeId) {
     return print(query, metricsByNodeId, Map.of());
   }
 
-  /** Prints a plan with the run-time metrics, followed by further members of the JSON object. */
+  /**
+   * Prints a plan with the run-time metrics, and adds the entries of {@code furtherMembers} to the
+   * top-level JSON object.
+   */
   public static String print(
       PlannedQuery query,
       Map<Integer, NodeMetrics> metricsByNodeId,

@@ -29,7 +29,8 @@ import org.apache.calcite.rex.RexShuttle;
 
 /**
  * Prints the optimised relational tree: one line per node, with the estimated number of rows. A
- * {@link SecureScan} is printed as a single line, which hides the text of its row filter and masks.
+ * {@link SecureScan} (a table scan together with the user's row filter and column masks) is printed
+ * as a single line, which hides the text of its row filter and masks.
  */
 public final class LogicalPrinter {
   private final Estimator estimator;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the line of EXPLAIN output for a plan node or a fragment. Fragments that only evaluate a
- * row filter or column mask are hidden from the user. They get no fragment number in the output.
+ * row filter or column mask are hidden from the user. Hidden fragments get no fragment number in
+ * the output.
  */
 final class NodeDescriber {
   private final PlannedQuery query;
@@ -58,7 +59,7 @@ final class NodeDescriber {
 
   /**
    * Describes a scan with a row filter or masks. EXPLAIN prints this line instead of the operators
-   * that implement the scan and the policy.
+   * that implement the scan, the row filter and the masks.
    */
   static String describeProtectedScan(ProtectedScanDescription scan) {
     return "SecureScan "

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Lists the plan nodes that EXPLAIN shows, as one graph across all fragments. As in EXPLAIN, a scan
- * with a row filter or column masks is a single node without inputs and without an estimate.
+ * with a row filter or column masks is a single node without inputs and without a row estimate.
  */
 public final class PlanOutline {
   /**

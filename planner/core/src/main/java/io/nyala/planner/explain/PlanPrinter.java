@@ -13,8 +13,9 @@ import java.util.Set;
 
 /**
  * Prints a plan as the text of EXPLAIN. A scan with a row filter or column masks is printed as a
- * single line, which does not show their expressions. Fragments that only evaluate a row filter or
- * mask are left out, and the others are numbered without gaps.
+ * single line, which does not show the expressions of the filter and the masks. Fragments that only
+ * evaluate a row filter or mask are left out, and the remaining fragments are numbered without
+ * gaps.
  */
 public final class PlanPrinter {
   /** The kind of text to print. */
@@ -55,7 +56,8 @@ public final class PlanPrinter {
   /**
    * Returns the text of the plan with run-time metrics.
    *
-   * @param metricsByNodeId metrics by node id; nodes without metrics are printed without them
+   * @param metricsByNodeId metrics by node id; a node that is not in the map is printed without
+   *     metrics
    */
   public static String print(
       PlannedQuery query, Format outputFormat, Map<Integer, NodeMetrics> metricsByNodeId) {

@@ -15,9 +15,10 @@ import java.util.Set;
 
 /**
  * Numbers plan nodes and splits the plan into fragments. A fragment is a part of the plan that runs
- * without exchanging rows between tasks. The planner builds a fragment bottom-up, as a {@link
- * PhysicalRel}. Adding an exchange on top finishes that fragment and starts the consuming fragment.
- * Producers are thus finished before their consumers.
+ * without exchanging rows between tasks. The planner builds a fragment bottom-up, and a {@link
+ * PhysicalRel} represents the part that has been built so far. Adding an exchange on top finishes
+ * that fragment and starts the consuming fragment. A fragment that produces rows is therefore
+ * always finished before the fragments that consume them.
  */
 public final class FragmentBuilder {
   private final List<PlanFragment> fragments = new ArrayList<>();
@@ -28,12 +29,12 @@ public final class FragmentBuilder {
   /** The scans with a row filter or masks, by the id of the scan's top node. */
   private final Map<Integer, ProtectedScanDescription> protectedScans = new HashMap<>();
 
-  /** The ids of the fragments that evaluate a row filter or mask. EXPLAIN omits them. */
+  /** The ids of the fragments that evaluate a row filter or mask. EXPLAIN omits these fragments. */
   private final Set<Integer> hiddenFragments = new HashSet<>();
 
   /**
-   * The number of readers (consuming exchanges) of each fragment that has several, by fragment id;
-   * see {@link #share}.
+   * Maps the id of each fragment that has several readers (consuming exchanges) to the number of
+   * its readers; see {@link #share}.
    */
   private final Map<Integer, Integer> readerCountsByFragment = new HashMap<>();
 

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The physical plan for one node of the logical plan. It is part of a plan fragment that is still
- * being built.
+ * The physical plan for one node of the logical plan. This physical plan belongs to a plan fragment
+ * that is still being built.
  *
  * @param node the current top node of the fragment. It has the same columns as the logical node, in
  *     the same order.
  * @param placement how the node's rows are distributed over the fragment's tasks
- * @param types the types of the node's columns. They are cached here because {@link
+ * @param types the types of the node's columns. The types are cached here because {@link
  *     PlanNode#outputTypes} builds a new list at each call.
  */
 public record PhysicalRel(

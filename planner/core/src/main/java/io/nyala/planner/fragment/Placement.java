@@ -36,7 +36,7 @@ public sealed interface Placement {
    * Returns this placement with additional columns in its keys. Each added column is known to equal
    * a key column.
    *
-   * @param pairs the pairs of a key column and a column to add to the same key
+   * @param pairs each pair consists of a key column and a column that is added to the same key
    */
   Placement withEqualColumns(List<EqualColumns> pairs);
 

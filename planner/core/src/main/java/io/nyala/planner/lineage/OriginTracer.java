@@ -98,7 +98,8 @@ final class OriginTracer {
   }
 
   private TracedNode traceOperator(RelNode node) {
-    // Concatenates the columns of all inputs, as in the row of a join.
+    // The variable row receives the columns of all inputs, one input after the other, as in the row
+    // of a join.
     TracedNode row = new TracedNode(new ArrayList<>(), new LinkedHashSet<>());
     for (RelNode input : node.getInputs()) {
       row.columns().addAll(trace(input).columns());

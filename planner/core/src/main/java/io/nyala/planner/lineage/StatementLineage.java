@@ -20,7 +20,7 @@ import java.util.function.Function;
  *
  * @param inputs all tables that the statement reads, directly or through views, plus the views that
  *     it names
- * @param target empty for a query
+ * @param target the dataset that the statement writes; empty for a query
  * @param fields the columns of the result or of the target; empty if the statement only moves files
  *     and computes no rows
  * @param conditions the columns that filter, join, group or sort the rows
@@ -48,7 +48,7 @@ public record StatementLineage(
   /** The dataset that a statement writes. */
   public record Target(Dataset dataset, Effect effect) {}
 
-  /** What a write does to its target. */
+  /** The kind of change that a write makes to its target. */
   public enum Effect {
     CREATE,
     OVERWRITE,
@@ -66,7 +66,8 @@ public record StatementLineage(
   /**
    * A column that the statement reads.
    *
-   * @param column empty if only the number of the dataset's rows matters, as for {@code count(*)}
+   * @param column the column's name; empty if only the number of the dataset's rows matters, as for
+   *     {@code count(*)}
    * @param isMasked whether the user reads the column through a mask
    */
   public record Origin(Dataset dataset, String column, Use use, boolean isMasked) {

@@ -18,7 +18,8 @@ import org.apache.calcite.util.TimestampString;
 
 /**
  * Builds literals and casts without Calcite's simplifications. A literal keeps exactly its given
- * type. Casts are not folded, because Hive's casts return NULL where Calcite's would fail.
+ * type. Casts of constants are not evaluated (constant folding), because Hive's casts return NULL
+ * where Calcite's would fail.
  */
 public final class HiveRexBuilder extends RexBuilder {
   private static final long NANOS_PER_MILLI = 1_000_000L;

@@ -24,8 +24,8 @@ public final class HiveTypeSystem extends RelDataTypeSystemImpl {
   private static final int MAX_DECIMAL_PRECISION = 38;
 
   /**
-   * The minimum scale of the result of a decimal division. It is also the lower limit when the
-   * scale of any decimal result is reduced to keep the precision within 38.
+   * The minimum scale of the result of a decimal division. When the scale of any decimal result is
+   * reduced to keep the precision within 38, it is never reduced below this value.
    */
   private static final int MIN_ADJUSTED_SCALE = 6;
 

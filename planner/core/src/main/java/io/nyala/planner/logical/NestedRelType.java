@@ -8,8 +8,8 @@ import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
  * Represents ARRAY, MAP and STRUCT in Calcite. The type hides its structure from Calcite, so that
- * no Calcite rule flattens, unnests or expands such values. Only Nyala's own operators work on
- * them.
+ * no Calcite rule flattens, unnests or expands such values. Only Nyala's own operators process
+ * values of these types.
  */
 final class NestedRelType extends RelDataTypeImpl {
   private final DataType dataType;

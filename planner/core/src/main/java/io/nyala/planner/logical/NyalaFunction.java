@@ -13,10 +13,10 @@ import org.apache.calcite.sql.type.OperandTypes;
  * opaque to Calcite, so none of Calcite's rules rewrites it. The operands of a call have exactly
  * the overload's parameter types. The result is nullable.
  *
- * <p>Some operators have the same meaning in Calcite and Hive. They are represented by Calcite's
- * operators instead of this class: AND, OR, NOT, IS NULL, IS NOT NULL, CASE, CAST, the comparisons
- * of two values of one type, and {@code <=>} (IS NOT DISTINCT FROM). IN with a list of constants is
- * represented by {@link HiveOperators#IN}.
+ * <p>Some operators have the same meaning in Calcite and Hive. These operators are represented by
+ * Calcite's own operators instead of this class: AND, OR, NOT, IS NULL, IS NOT NULL, CASE, CAST,
+ * the comparisons of two values of one type, and {@code <=>} (IS NOT DISTINCT FROM). IN with a list
+ * of constants is represented by {@link HiveOperators#IN}.
  */
 public final class NyalaFunction extends SqlFunction {
   private final ResolvedFunction function;

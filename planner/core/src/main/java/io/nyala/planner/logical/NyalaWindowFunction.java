@@ -14,7 +14,7 @@ public final class NyalaWindowFunction extends SqlAggFunction {
   private final DataType returnType;
 
   /**
-   * @param name the name in lower case
+   * @param name the name of the function in lower case
    */
   public NyalaWindowFunction(String name, DataType returnType) {
     super(

@@ -15,7 +15,7 @@ import org.apache.calcite.rel.type.RelDataTypeFactory;
 
 /**
  * A plain table scan: it produces the stored values of a table, without a row filter or column
- * masks. It occurs only inside a {@link SecureScan}, which applies the filter and the masks.
+ * masks. This node occurs only inside a {@link SecureScan}, which applies the filter and the masks.
  */
 public final class RawTableScan extends AbstractRelNode {
   private final TableSnapshot table;

@@ -14,7 +14,8 @@ import org.apache.calcite.util.ImmutableBitSet;
  *
  * <p>The time to collect the positions depends only on the size of the expression. In contrast,
  * Calcite's {@code InputFinder} creates a bit set as wide as the input for each expression. For a
- * query with one condition per column, its total time is quadratic in the number of columns.
+ * query with one condition per column, the total time of {@code InputFinder} is quadratic in the
+ * number of columns.
  */
 public final class ReferencedFields implements Iterable<Integer> {
   private final List<Integer> positions;

@@ -16,9 +16,9 @@ import org.apache.calcite.tools.RelBuilder;
 public final class RelClusters {
   /**
    * Configures Calcite's builder to create exactly the requested nodes, without simplification,
-   * folding or merging. Calcite's simplifier does not follow Hive's semantics. Its results differ
-   * from Hive's when it folds {@code x = x}, removes contradictions or merges comparisons into a
-   * SEARCH call. The simplifier also takes seconds for long conditions.
+   * folding or merging. Calcite's simplifier does not follow Hive's semantics. The simplifier's
+   * results differ from Hive's when it folds {@code x = x}, removes contradictions or merges
+   * comparisons into a SEARCH call. The simplifier also takes seconds for long conditions.
    */
   public static final RelBuilder.Config BUILDER_CONFIG =
       RelBuilder.Config.DEFAULT

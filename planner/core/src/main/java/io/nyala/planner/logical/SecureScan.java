@@ -26,8 +26,8 @@ import org.apache.calcite.rex.RexNode;
  *                                           RawTableScan(flights)
  * </pre>
  *
- * A view with a row filter or a mask for the user is protected in the same way. Its inner tree
- * contains the view's query, which has SecureScan nodes of its own.
+ * A view with a row filter or a mask for the user is protected in the same way. In that case the
+ * inner tree contains the view's query, which has SecureScan nodes of its own.
  *
  * <p>The row type is that of the inner tree. A row filter or mask can contain a subquery. The
  * tables of such a subquery are also read through SecureScan nodes. For these nodes, {@link
@@ -112,8 +112,8 @@ public final class SecureScan extends AbstractRelNode {
 
   /**
    * Returns the conditions of the user's query that were pushed into the scan. These conditions
-   * read only unmasked output fields. They are also leakproof: they cannot reveal a hidden row
-   * through an error or a side effect.
+   * read only unmasked output fields. The conditions are also leakproof: they cannot reveal a
+   * hidden row through an error or a side effect.
    *
    * <p>The storage layer uses the conditions to skip partitions, buckets, stripes and rows. The
    * conditions are evaluated again above this node, so pushing them never changes the result.

@@ -21,7 +21,7 @@ public final class UserFunctionCalls extends SingleRel {
   private final List<Call> calls;
 
   /**
-   * @param arguments the arguments; each is a field of the input or a literal
+   * @param arguments the arguments of the function call; each is a field of the input or a literal
    * @param conditionField the position of a BOOLEAN input field. If present, the result is needed
    *     only in rows where that field is true. For example, a call in a branch of CASE has such a
    *     condition.

@@ -16,8 +16,8 @@ import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.util.Util;
 
 /**
- * Represents any user-defined function (UDF) as a Calcite operator. The name follows Calcite's
- * {@link SqlFunction} and does not mean that the function is written in SQL.
+ * Represents any user-defined function (UDF) as a Calcite operator. The class is named after
+ * Calcite's {@link SqlFunction}; the name does not mean that the function is written in SQL.
  *
  * <p>The planner cannot evaluate a UDF and does not know what the UDF does with its arguments. A
  * call is therefore never constant-folded. A call is also never pushed below a row filter, where

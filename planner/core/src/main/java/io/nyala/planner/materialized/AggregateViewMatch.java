@@ -59,8 +59,8 @@ final class AggregateViewMatch {
 
   /**
    * Maps each output field of the view's aggregate to its position in {@link #viewScan}. The
-   * position is -1 if the view does not store the field, or if storing can change the field's
-   * value.
+   * position is -1 if the view does not store the field, or if the field's value can change when it
+   * is written to the view's table.
    */
   private final int[] scanFieldByAggregateField;
 
@@ -286,8 +286,8 @@ final class AggregateViewMatch {
 
     /**
      * Computes an aggregate call of the query by merging several groups of the view. Returns an
-     * expression over the output of the merging aggregate; empty if the call cannot be computed
-     * from the view.
+     * expression over the output of the new aggregate that merges these groups; empty if the call
+     * cannot be computed from the view.
      */
     private Optional<RexNode> rollUp(AggregateCall call) {
       if (!hasNoModifiers(call)) {
@@ -376,7 +376,10 @@ final class AggregateViewMatch {
       return Optional.of(referenceToLastAddedCall(call.getType()));
     }
 
-    /** Adds a call to the new aggregate, and returns a reference to the call's result. */
+    /**
+     * Adds a call to the aggregate that regroups the view's rows, and returns a reference to the
+     * call's result.
+     */
     private RexNode addCall(SqlAggFunction function, RexNode value, RelDataType type) {
       aggregateInputColumns.add(value);
       RelDataType result =
@@ -409,9 +412,9 @@ final class AggregateViewMatch {
     }
 
     /**
-     * Computes AVG as the quotient of SUM and COUNT. Returns empty if the view does not store both.
-     * Also returns empty for decimals of high precision, because their quotient would have too few
-     * decimal places to equal the result of AVG.
+     * Computes AVG as the quotient of SUM and COUNT. Returns empty unless the view stores both the
+     * sum and the count. Also returns empty for decimals of high precision, because their quotient
+     * would have too few decimal places to equal the result of AVG.
      *
      * @param needsRollUp whether the sums and counts of several groups of the view have to be added
      *     up

@@ -93,8 +93,8 @@ final class ColumnEqualities {
   }
 
   /**
-   * Returns whether a conjunct equates the column with another column. If so, the column is not
-   * NULL in any row that satisfies the conjuncts, because an equality with NULL is not true.
+   * Returns whether a conjunct equates the column with another column. Such a column is not NULL in
+   * any row that satisfies the conjuncts, because an equality with NULL is not true.
    */
   boolean equalsAnotherColumn(int column) {
     return representativeByColumn.containsKey(column);

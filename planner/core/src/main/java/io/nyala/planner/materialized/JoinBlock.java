@@ -18,13 +18,13 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * A tree of inner joins, filters and projections in flattened form. The block lists the tree's
- * inputs, conditions and output expressions. The columns of all inputs are numbered consecutively,
- * and conditions and outputs refer to these positions.
+ * A tree of inner joins, filters and projections in flattened form, called a block. The block lists
+ * the tree's inputs, conditions and output expressions. The columns of all inputs are numbered
+ * consecutively, and conditions and outputs refer to these positions.
  *
  * <p>All columns of a table are numbered, even if the query reads only some of them. A column
- * therefore always has the same offset from the first column of its table. This lets the planner
- * match the columns of a query with those of a materialized view.
+ * therefore always has the same offset from the first column of its table. The fixed offsets let
+ * the planner match the columns of a query with those of a materialized view.
  */
 final class JoinBlock {
   private final List<Input> inputs = new ArrayList<>();

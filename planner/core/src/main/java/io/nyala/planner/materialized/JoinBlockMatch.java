@@ -133,7 +133,8 @@ final class JoinBlockMatch {
 
   /**
    * Returns the ways to pair each table of the view with an occurrence of that table in the query.
-   * No occurrence is used twice. Each list has one input of the query per table of the view.
+   * No occurrence is used twice. Each returned list has one input of the query per table of the
+   * view.
    */
   private static List<List<Input>> tableAssignments(JoinBlock view, JoinBlock query) {
     List<List<Input>> assignedInputs = List.of(List.of());
@@ -192,7 +193,10 @@ final class JoinBlockMatch {
     return Optional.of(match);
   }
 
-  /** Converts an expression over the view's block to one over the query's block. */
+  /**
+   * Converts an expression over the columns of the view's block to an expression over the columns
+   * of the query's block.
+   */
   RexNode toQueryExpression(RexNode expression) {
     return toQueryColumns(expression, view, coveredInputs);
   }
@@ -216,7 +220,7 @@ final class JoinBlockMatch {
   }
 
   /**
-   * Returns whether each row that fulfils the query's conjuncts also fulfils the view's.
+   * Returns whether each row that fulfils the query's conjuncts also fulfils the view's conjuncts.
    *
    * @param queryConjuncts the conjuncts of the query
    * @param viewConjuncts the conjuncts of the view

@@ -6,9 +6,9 @@ import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 
 /**
- * A materialized view that the planner may use to answer a query. The query's user is allowed to
- * read the view and all its source tables. No row filter or mask applies to the view or to these
- * tables.
+ * A materialized view that the planner may use to answer a query. The user who runs the query is
+ * allowed to read the view and all its source tables. No row filter or mask applies to the view or
+ * to these tables.
  *
  * @param scan the scan of the view's table
  * @param query the query of the view, with the same fields as {@code scan}

@@ -145,7 +145,10 @@ record ValueSet(RexNode expression, RangeSet<Value> values) {
     };
   }
 
-  /** Returns the value of a constant if its type is exactly that of the expression. */
+  /**
+   * Returns the value of a non-NULL constant that has exactly the type of the expression; otherwise
+   * empty.
+   */
   private static Optional<Value> constantValue(RexNode constant, RexNode expression) {
     if (!(constant instanceof RexLiteral literal)
         || literal.isNull()

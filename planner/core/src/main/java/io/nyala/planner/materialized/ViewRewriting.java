@@ -166,7 +166,7 @@ public final class ViewRewriting {
         return withoutReplacement;
       }
       if (checkUpToDate(replacement.view().table())) {
-        // Rewrites the result again, because another view may be able to replace the remaining
+        // The result is rewritten again, because another view may be able to replace the remaining
         // tables.
         return rewrite(replacement.rel(), false);
       }

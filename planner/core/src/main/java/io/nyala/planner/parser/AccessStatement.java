@@ -3,7 +3,7 @@ package io.nyala.planner.parser;
 import java.util.List;
 import java.util.Optional;
 
-/** Statements about roles and privileges. */
+/** The parsed statements about roles and privileges. */
 public sealed interface AccessStatement extends Statement {
 
   /** A user, group or role that can hold privileges and roles. */
@@ -33,7 +33,8 @@ public sealed interface AccessStatement extends Statement {
     record OnDatabase(Identifier database) implements Target {}
 
     /**
-     * @param columns empty for all columns; only SHOW GRANT can list columns here
+     * @param columns the columns of the table; empty for all columns; only SHOW GRANT can list
+     *     columns here
      */
     record OnTable(QualifiedName table, List<Identifier> columns) implements Target {
       public OnTable {
@@ -106,8 +107,8 @@ public sealed interface AccessStatement extends Statement {
   /**
    * SHOW GRANT.
    *
-   * @param principal empty for all principals
-   * @param target empty for all objects
+   * @param principal the principal whose privileges are shown; empty for all principals
+   * @param target the object whose privileges are shown; empty for all objects
    */
   record ShowGrant(Optional<Principal> principal, Optional<Target> target)
       implements AccessStatement {}

@@ -21,8 +21,8 @@ import java.util.OptionalInt;
 public sealed interface AlterStatement extends Statement {
 
   /**
-   * {@code ALTER TABLE <name> [PARTITION (…)] <change>}, and the forms of ALTER VIEW that also
-   * exist for tables.
+   * {@code ALTER TABLE <name> [PARTITION (…)] <change>}, and those forms of ALTER VIEW that make
+   * the same changes as an ALTER TABLE.
    *
    * @param isAlterView whether the statement is ALTER VIEW
    * @param partition the partition to change; empty to change the table itself
@@ -75,7 +75,10 @@ public sealed interface AlterStatement extends Statement {
     }
   }
 
-  /** REPLACE COLUMNS: replaces all columns except the partition columns by a new list. */
+  /**
+   * REPLACE COLUMNS: replaces the table's columns by a new list of columns. The partition columns
+   * are kept.
+   */
   record ReplaceColumns(List<ColumnDefinition> columns, boolean cascade) implements TableChange {
     public ReplaceColumns {
       columns = List.copyOf(columns);
@@ -213,7 +216,7 @@ public sealed interface AlterStatement extends Statement {
   record DropConstraint(Identifier name) implements TableChange {}
 
   /**
-   * COMPACT, which exists only for transactional tables.
+   * COMPACT: requests a compaction. The statement applies only to transactional tables.
    *
    * @param type the kind of compaction, such as major or minor
    * @param waitsForCompletion whether the statement has AND WAIT
@@ -271,10 +274,13 @@ public sealed interface AlterStatement extends Statement {
   /** DROP BRANCH and DROP TAG. */
   record DropBranchOrTag(String name, boolean isBranch, boolean ifExists) implements TableChange {}
 
-  /** EXECUTE ROLLBACK, to a snapshot that is chosen by id or by time. */
+  /** EXECUTE ROLLBACK: resets an Iceberg table to a snapshot that is chosen by id or by time. */
   record Rollback(SnapshotSelector snapshot) implements TableChange {}
 
-  /** EXECUTE SET_CURRENT_SNAPSHOT. */
+  /**
+   * EXECUTE SET_CURRENT_SNAPSHOT: makes the selected snapshot the current snapshot of an Iceberg
+   * table.
+   */
   record SetCurrentSnapshot(SnapshotSelector snapshot) implements TableChange {}
 
   /**
@@ -283,7 +289,7 @@ public sealed interface AlterStatement extends Statement {
    */
   record FastForward(String branch, String target) implements TableChange {}
 
-  /** EXECUTE CHERRY-PICK. */
+  /** EXECUTE CHERRY-PICK, for the Iceberg snapshot with the given id. */
   record CherryPick(long snapshotId) implements TableChange {}
 
   /** EXECUTE EXPIRE_SNAPSHOTS. */

@@ -21,7 +21,10 @@ public sealed interface ConnectorStatement extends Statement {
     }
   }
 
-  /** ALTER CONNECTOR … SET DCPROPERTIES. Other properties of the connector are kept. */
+  /**
+   * ALTER CONNECTOR … SET DCPROPERTIES: sets the given properties of the connector, and keeps its
+   * other properties.
+   */
   record SetConnectorProperties(Identifier name, Map<String, String> properties)
       implements ConnectorStatement {
     public SetConnectorProperties {

@@ -27,7 +27,7 @@ public final class DeepStackExecutor {
   private static final long IDLE_SECONDS = 10;
   private static final int MAX_TASKS_PER_THREAD = 1000;
 
-  /** Hands tasks over to idle threads. */
+  /** The queue through which callers hand tasks over to idle threads. */
   private static final SynchronousQueue<FutureTask<?>> HANDOFF_QUEUE = new SynchronousQueue<>();
 
   private DeepStackExecutor() {}
@@ -124,7 +124,8 @@ public final class DeepStackExecutor {
         try {
           return HANDOFF_QUEUE.poll(IDLE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
-          // The previous task was cancelled after it had ended. Keeps waiting for a new task.
+          // The previous task was cancelled after it had ended. The loop keeps waiting for a new
+          // task.
         }
       }
     }

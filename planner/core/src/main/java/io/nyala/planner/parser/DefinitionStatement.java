@@ -67,8 +67,8 @@ public sealed interface DefinitionStatement extends Statement {
   }
 
   /**
-   * The keyword in CREATE MANAGED TABLE or CREATE TRANSACTIONAL TABLE. Both request a transactional
-   * table.
+   * The keyword in CREATE MANAGED TABLE or CREATE TRANSACTIONAL TABLE. Both keywords request a
+   * transactional table.
    */
   enum TransactionalKeyword {
     NONE,
@@ -176,8 +176,8 @@ public sealed interface DefinitionStatement extends Statement {
    * @param name the name; if empty, the metastore chooses one
    * @param columns the columns; empty for a CHECK on the whole table
    * @param parentTable the table to which a foreign key refers
-   * @param parentColumns the referenced columns in the order of {@code columns}; empty unless it is
-   *     a foreign key
+   * @param parentColumns the referenced columns in the order of {@code columns}; empty unless the
+   *     constraint is a foreign key
    * @param expression the HiveQL text of DEFAULT and CHECK, with names in back quotes
    * @param enabled whether INSERT enforces the constraint; always false for PRIMARY KEY, UNIQUE and
    *     FOREIGN KEY
@@ -272,7 +272,7 @@ public sealed interface DefinitionStatement extends Statement {
    * CREATE VIEW and CREATE OR REPLACE VIEW. The {@link Location}s inside the query are offsets in
    * the whole statement, not in {@code queryText}.
    *
-   * @param columns the names of the view's columns; empty to use those of the query
+   * @param columns the names of the view's columns; empty to use the column names of the query
    * @param queryText the query as written
    * @param queryStart the offset of {@code queryText} in the statement
    */
@@ -381,7 +381,8 @@ public sealed interface DefinitionStatement extends Statement {
   record DropMacro(String name) implements DefinitionStatement {}
 
   /**
-   * RELOAD FUNCTIONS. It has no effect, because a function is looked up again each time it is used.
+   * RELOAD FUNCTIONS. The statement has no effect, because a function is looked up again each time
+   * it is used.
    */
   record ReloadFunctions() implements DefinitionStatement {}
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * {@code FILL PARTITIONS [AGAIN] EVERY unit FROM 'first' [TO 'last'] [AFTER table PARTITION (…), …]
  * AS INSERT OVERWRITE …}: runs the INSERT once for each period (an hour, a day or a month) that has
- * not been filled yet. The INSERT and the entries of AFTER are kept as text. They contain
+ * not been filled yet. The INSERT and the entries of AFTER are kept as text. These texts contain
  * placeholders for the period, and can be parsed only after these placeholders have been replaced.
  *
  * @param again whether periods that have already been filled are filled again

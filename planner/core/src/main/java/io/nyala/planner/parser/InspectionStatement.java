@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * SHOW and DESCRIBE. Patterns are kept as written. In SHOW … LIKE, Hive 4 uses the wildcards {@code
- * %} and {@code _}, whereas older versions use {@code *} and {@code |}.
+ * The parsed SHOW and DESCRIBE statements. Name patterns are kept as written. In SHOW … LIKE, Hive
+ * 4 uses the wildcards {@code %} and {@code _}, whereas older versions use {@code *} and {@code |}.
  */
 public sealed interface InspectionStatement extends Statement {
 
@@ -52,7 +52,8 @@ public sealed interface InspectionStatement extends Statement {
   /**
    * SHOW PARTITIONS.
    *
-   * @param partition values that the partitions must have; empty for all partitions
+   * @param partition the partition key values that the listed partitions must have; empty for all
+   *     partitions
    * @param filter a condition over the partition columns
    * @param order the sort keys; empty to sort by name
    * @param limit the maximum number of partitions; -1 for no limit

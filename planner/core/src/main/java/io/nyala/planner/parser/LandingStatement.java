@@ -11,7 +11,8 @@ public sealed interface LandingStatement extends Statement {
   /**
    * {@code LAND FROM source [BATCH SIZE n] AS INSERT INTO …}.
    *
-   * @param batchSize the maximum number of Kafka offsets that one commit covers
+   * @param batchSize the maximum number of Kafka offsets whose records are written to the target
+   *     table in one commit
    */
   record Land(QualifiedName source, long batchSize, Statement.Insert insert)
       implements LandingStatement {}
@@ -30,8 +31,8 @@ public sealed interface LandingStatement extends Statement {
   sealed interface LandingStart {}
 
   /**
-   * The start positions that need no time or offset: START AT EARLIEST, START AT LATEST and SKIP
-   * LOST RECORDS.
+   * The start positions that are given by a keyword instead of a time or an offset: START AT
+   * EARLIEST, START AT LATEST and SKIP LOST RECORDS.
    */
   enum NamedStart implements LandingStart {
     EARLIEST,
@@ -44,8 +45,8 @@ public sealed interface LandingStatement extends Statement {
   }
 
   /**
-   * Starts each Kafka partition at its first record at or after the given time. The time is read in
-   * the session's time zone.
+   * Starts each Kafka partition at its first record at or after the given time. The time is
+   * interpreted in the session's time zone.
    */
   record StartAtTime(LocalDateTime time) implements LandingStart {}
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The table and column names in a view's SQL text, including its subqueries. They are collected
- * without access to a catalog.
+ * The table and column names in a view's SQL text, including its subqueries. The names are
+ * collected from the syntax tree, without looking them up in a catalog.
  *
  * @param tables the table names, each qualified with its database
  * @param columns every name that could be a column name, in lower case. The set can also contain

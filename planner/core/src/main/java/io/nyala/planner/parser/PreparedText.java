@@ -15,15 +15,15 @@ public record PreparedText(List<String> pieces) {
   }
 
   /**
-   * Returns the text with NULL for every placeholder. This text is used to check names, types and
-   * privileges before the values are known.
+   * Returns the text with every placeholder replaced by NULL. This text is used to check names,
+   * types and privileges before the values are known.
    */
   public String withNulls() {
     return String.join(" NULL ", pieces);
   }
 
   /**
-   * Returns the text with literals for the placeholders.
+   * Returns the text with each placeholder replaced by a literal.
    *
    * @param literals the literals of EXECUTE, in the order of the placeholders
    * @throws NyalaException SEMANTIC_ERROR if there are more or fewer literals than placeholders

@@ -38,7 +38,8 @@ public record Query(
   }
 
   /**
-   * DISTRIBUTE BY and SORT BY. CLUSTER BY is shorthand for both with the same keys.
+   * The clauses DISTRIBUTE BY and SORT BY. CLUSTER BY is shorthand for both clauses with the same
+   * keys.
    *
    * @param distributeBy rows with equal values in all these keys go to the same task; empty if the
    *     rows can go to any task
@@ -53,9 +54,9 @@ public record Query(
 
   /**
    * {@code name [(columns)] AS (query)} in a WITH clause. This is a common table expression (CTE).
-   * Its query can refer to the other CTEs of the same clause.
+   * The query of a CTE can refer to the other CTEs of the same clause.
    *
-   * @param columns the names of the columns; empty to use those of the query
+   * @param columns the names of the columns; empty to use the column names of the query
    */
   public record CommonTable(Identifier name, List<Identifier> columns, Query query) {
     public CommonTable {
@@ -141,8 +142,8 @@ public record Query(
   /** An item of the SELECT list. */
   public sealed interface SelectItem {
     /**
-     * An expression. Without an alias, a column keeps its name, and any other expression is named
-     * {@code _c<position>}.
+     * An expression in the SELECT list. Without an alias, a column keeps its name, and any other
+     * expression is named {@code _c<position>}.
      */
     record Expression(SqlExpression expression, Optional<Identifier> alias) implements SelectItem {}
 
@@ -172,8 +173,8 @@ public record Query(
    */
   public record VersionSelector(Kind kind, SqlExpression value) {
     /**
-     * The syntax that selects the version. It determines the meaning of the selector's {@code
-     * value}.
+     * The syntax that selects the version. The syntax determines the meaning of the selector's
+     * {@code value}.
      */
     public enum Kind {
       /** {@code FOR SYSTEM_TIME AS OF value}. */
@@ -201,8 +202,8 @@ public record Query(
     Location location();
 
     /**
-     * A reference to a table, view or common table expression. It can select a sample or an earlier
-     * version.
+     * A reference to a table, view or common table expression. The reference can select a sample of
+     * the rows or an earlier version of the table.
      */
     record TableReference(
         QualifiedName name,
@@ -230,7 +231,7 @@ public record Query(
      *
      * @param outer whether to keep an input row if the function returns no rows for it. The
      *     function's columns are then NULL
-     * @param columns the names of the columns; empty to use those of the function
+     * @param columns the names of the columns; empty to use the function's default column names
      */
     record LateralView(
         Location location,
@@ -270,7 +271,7 @@ public record Query(
     /**
      * {@code p PERCENT}.
      *
-     * @param percent 0 to 100
+     * @param percent the share of the rows to select, from 0 to 100
      */
     record Percentage(Location location, double percent) implements Sample {}
 

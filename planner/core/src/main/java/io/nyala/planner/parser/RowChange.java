@@ -83,7 +83,8 @@ public sealed interface RowChange extends Statement.Write {
   /**
    * {@code WHEN NOT MATCHED [AND condition] THEN INSERT [(columns)] VALUES (values)}.
    *
-   * @param columns empty for all columns in the table's order, partition columns last
+   * @param columns the target columns; empty for all columns in the table's order, partition
+   *     columns last
    */
   record NotMatchedClause(
       Location location,

@@ -3,8 +3,8 @@ package io.nyala.planner.parser;
 import java.util.Optional;
 
 /**
- * The statements about recurring work: those that create, change and drop scheduled queries, and
- * {@link FillPartitions}. Names are in lower case.
+ * The statements about recurring work: CREATE, ALTER and DROP SCHEDULED QUERY, and {@link
+ * FillPartitions}. The names of scheduled queries are in lower case.
  */
 public sealed interface ScheduleStatement extends Statement
     permits ScheduleStatement.CreateSchedule,
@@ -14,7 +14,8 @@ public sealed interface ScheduleStatement extends Statement
   /**
    * CREATE SCHEDULED QUERY.
    *
-   * @param cron a cron expression of Quartz. An EVERY clause has been translated to this form
+   * @param cron a cron expression in the syntax of the Quartz scheduler. If the statement has an
+   *     EVERY clause instead, the parser translates that clause to a cron expression
    * @param executedAs the user in the clause EXECUTED AS
    */
   record CreateSchedule(
@@ -27,7 +28,7 @@ public sealed interface ScheduleStatement extends Statement
   /** DROP SCHEDULED QUERY. */
   record DropSchedule(String name) implements ScheduleStatement {}
 
-  /** One form of ALTER SCHEDULED QUERY. */
+  /** The change that ALTER SCHEDULED QUERY makes. */
   sealed interface ScheduleChange {}
 
   /** The clause CRON or EVERY. */

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Statements that show or change the state of the current session, or that stop a query or
- * transaction. They run on the coordinator only.
+ * transaction. These statements run only on the coordinator.
  */
 public sealed interface SessionStatement extends Statement {
 

@@ -110,9 +110,10 @@ public sealed interface SqlExpression {
   /**
    * A window as written.
    *
-   * @param baseWindowName the name of a window that this one extends
-   * @param frame the ROWS or RANGE clause. If it is empty, the default frame applies. That default
-   *     depends on whether the window has an ORDER BY
+   * @param baseWindowName the name of the named window whose definition this window extends; empty
+   *     if there is none
+   * @param frame the ROWS or RANGE clause. Without such a clause, the default frame applies. The
+   *     default frame depends on whether the window has an ORDER BY
    */
   record Window(
       Location location,
@@ -179,7 +180,10 @@ public sealed interface SqlExpression {
       boolean negated)
       implements SqlExpression {}
 
-  /** {@code value IN (a, b, …)}. NOT IN is a call of {@code not} around this node. */
+  /**
+   * {@code value IN (a, b, …)}. NOT IN is represented as a call of {@code not} with this node as
+   * its argument.
+   */
   record InList(Location location, SqlExpression value, List<SqlExpression> elements)
       implements SqlExpression {
     public InList {
@@ -187,7 +191,7 @@ public sealed interface SqlExpression {
     }
   }
 
-  /** A query that returns a single value. */
+  /** A subquery that is used as a single value. */
   record ScalarSubquery(Location location, Query query) implements SqlExpression {}
 
   record InSubquery(Location location, SqlExpression value, Query query) implements SqlExpression {}

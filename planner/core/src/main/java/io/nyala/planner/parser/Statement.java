@@ -37,7 +37,7 @@ public sealed interface Statement
   /** A query whose rows are returned to the client. */
   record QueryStatement(Query query) implements Statement {}
 
-  /** The statements that write rows to one target. */
+  /** The statements that write rows to a single table or directory. */
   sealed interface Write extends Statement permits Insert, InsertDirectory, RowChange {
     Location location();
 
@@ -107,7 +107,7 @@ public sealed interface Statement
   /**
    * LOAD DATA INPATH: puts files into a table.
    *
-   * @param location the position of the path in the text
+   * @param location the position of the path in the statement's text
    * @param path a file, a directory, or a Hadoop glob pattern
    * @param local true for LOAD DATA LOCAL. The client then resolves the path and uploads the files,
    *     and the server ignores the path
@@ -164,7 +164,7 @@ public sealed interface Statement
     PHYSICAL,
     /** The fragments and exchanges: {@code EXPLAIN FRAGMENTS}. */
     FRAGMENTS,
-    /** The objects read and written: {@code EXPLAIN DEPENDENCY}. */
+    /** The objects that the statement reads and writes: {@code EXPLAIN DEPENDENCY}. */
     DEPENDENCY,
     /** The locks that the statement would take: {@code EXPLAIN LOCKS}. */
     LOCKS,

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * EXPORT TABLE and IMPORT, which copy a table's data and definition to another cluster through a
- * directory.
+ * EXPORT TABLE and IMPORT, which copy a table's data and definition to another cluster. EXPORT
+ * writes both to a directory, and IMPORT reads them from there.
  */
 public sealed interface TableExportStatement extends Statement {
   /**
@@ -24,7 +24,8 @@ public sealed interface TableExportStatement extends Statement {
   /**
    * IMPORT … FROM.
    *
-   * @param table empty to use the name in the export, in the current database
+   * @param table the target table; if empty, the table is imported into the current database under
+   *     the name that is stored in the export
    * @param partition selects the partitions to import; an empty list selects all
    * @param path the directory as written
    */

@@ -26,12 +26,13 @@ import java.util.Set;
 import org.apache.calcite.rel.RelNode;
 
 /**
- * Runs the optimizer phases in order and verifies the tree after each of them.
+ * Runs the optimizer phases in order and verifies the relational tree (the logical plan) after each
+ * phase.
  *
  * <p>A protected scan ({@link SecureScan}) has an inner tree that reads a table and applies the row
  * filter and column masks of the access policies. The phase {@code protected-scans} runs all phases
- * on that inner tree, separately from the outer tree. This separation keeps rules from mixing the
- * user's expressions with those of a policy.
+ * on that inner tree, separately from the outer tree. This separation prevents the rewrite rules
+ * from mixing the user's expressions with the expressions of a policy.
  */
 public final class Optimizer {
   /**
@@ -108,7 +109,8 @@ public final class Optimizer {
 
   /**
    * Returns the optimised tree. Its fields have the same types as those of {@code rel}, except that
-   * nullability can differ. Materialized views never replace anything inside a protected scan.
+   * nullability can differ. The inner tree of a protected scan is never rewritten to use
+   * materialized views.
    */
   public RelNode optimize(RelNode rel, ViewRewriting viewRewriting) {
     RelNode prepared = runPhasesBeforeViewRewriting(rel);

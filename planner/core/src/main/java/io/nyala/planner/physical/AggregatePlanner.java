@@ -20,8 +20,9 @@ import java.util.OptionalInt;
 import org.apache.calcite.rel.core.Aggregate;
 
 /**
- * Plans aggregations. If rows with equal keys are already in the same task, one step is enough.
- * Otherwise each task computes partial results, which are exchanged by key and then merged.
+ * Creates the physical plan of an aggregation. If rows with equal grouping keys are already in the
+ * same task, one aggregation step is enough. Otherwise each task computes partial results, which
+ * are exchanged by key and then merged.
  */
 final class AggregatePlanner {
   /**
@@ -32,8 +33,8 @@ final class AggregatePlanner {
 
   /**
    * If the ratio of groups to input rows is below this value, exchanging partial results costs
-   * almost nothing. The planner then uses the exchange even if it could avoid it by reading a
-   * bucketed table bucket by bucket.
+   * almost nothing. The planner then uses the exchange even if it could avoid the exchange by
+   * reading a bucketed table bucket by bucket.
    */
   private static final double FEW_GROUPS_RATIO = 0.001;
 

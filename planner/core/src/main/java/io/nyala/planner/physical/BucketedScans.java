@@ -31,8 +31,8 @@ final class BucketedScans {
   }
 
   /**
-   * Returns how the scan's rows are distributed over tasks. The result has bucket keys only if the
-   * scan can be read bucket by bucket.
+   * Returns how the scan's rows are distributed over tasks. The result names the bucket columns as
+   * its keys only if the scan can be read bucket by bucket.
    *
    * @param remainingBuckets the buckets that remain after pruning; an empty Optional if all buckets
    *     are read

@@ -70,7 +70,7 @@ final class ExpressionStages {
   }
 
   /**
-   * The result of splitting expressions into stages.
+   * Holds the result of splitting expressions into stages.
    *
    * @param input the last stage, which produces the original columns followed by all computed
    *     parts; the original input if no stage was needed
@@ -123,7 +123,10 @@ final class ExpressionStages {
     /** The column position of the first part of each stage. */
     private final List<Integer> firstColumnOfStage = new ArrayList<>();
 
-    /** The parts that each stage computes. Parts of the first stage read only the input. */
+    /**
+     * The parts that each stage computes. The parts of the first stage refer only to the original
+     * input columns.
+     */
     private final List<List<Expression>> partsByStage = new ArrayList<>();
 
     /**

@@ -24,8 +24,8 @@ import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Chooses the build side and the distribution of a join. The right input of the plan node is the
- * build side.
+ * Chooses the build side of a join and its distribution: broadcast, partitioned by hash, bucket by
+ * bucket, or in a single task. The right input of the physical join node is the build side.
  *
  * <p>FULL, RIGHT, RIGHT_SEMI and RIGHT_ANTI joins cannot broadcast the build side. These joins can
  * output a build row on its own, for example if it matches no probe row. After a broadcast, every
@@ -330,7 +330,8 @@ final class JoinPlanner {
   /**
    * Describes how one join input is divided into Hive buckets.
    *
-   * @param joinKeyIndexes for each bucket column, in order, its index in the list of join keys
+   * @param joinKeyIndexes the index of each bucket column in the list of join keys, in the order of
+   *     the bucket columns
    * @param types the types of the bucket columns
    */
   private record Bucketing(List<Integer> joinKeyIndexes, List<DataType> types, int bucketCount) {
@@ -367,8 +368,8 @@ final class JoinPlanner {
     /**
      * Returns the input with a placement in which each task reads whole buckets.
      *
-     * @param buckets the number of buckets that the join uses; it divides the input's own bucket
-     *     count
+     * @param buckets the number of buckets that the join uses, which must be a divisor of the
+     *     input's own bucket count
      */
     Side readByBucket(Side side, int buckets) {
       PhysicalRel rel = side.rel();
@@ -472,7 +473,10 @@ final class JoinPlanner {
     };
   }
 
-  /** Returns the indexes of the keys by which the side is hashed, in the order of hashing. */
+  /**
+   * Returns the indexes of the join keys by which the input is hash-partitioned, in the order of
+   * the partitioning keys.
+   */
   private static List<Integer> hashedKeyIndexes(Side side) {
     Placement.Hashed hashed = (Placement.Hashed) side.rel().placement();
     return side.joinKeyIndexesOf(hashed.keys());

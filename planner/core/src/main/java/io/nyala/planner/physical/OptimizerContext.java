@@ -12,12 +12,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The context in which one query is planned. Used by a single thread.
+ * Holds the catalog, the settings and the other inputs with which one query is planned. Only one
+ * thread uses a context.
  *
  * @param constants the values that are fixed for the query, such as its start time, time zone and
  *     user
  * @param materializedViews the materialized views that may be read instead of tables
- * @param maxViewStaleness the age up to which a materialized view is still used although its source
+ * @param maxViewStaleness how stale a materialized view may be and still be used after its source
  *     tables have changed. If a view declares its own limit, that limit applies instead.
  * @param remoteQueryTranslator translates parts of the query into SQL for external relational
  *     databases, so that these parts can be pushed down

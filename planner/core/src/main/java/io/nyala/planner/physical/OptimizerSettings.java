@@ -5,7 +5,8 @@ import java.util.Set;
 /**
  * The settings of the optimizer.
  *
- * @param executors the expected number of executors, at least 1; it is only used to estimate costs
+ * @param executors the expected number of executors, at least 1; the number is used only to compare
+ *     alternative plans
  * @param broadcastLimitBytes the maximum estimated size of a join's build side that may be
  *     broadcast (copied to every executor)
  * @param maxInputsForExhaustiveSearch the largest number of join inputs for which the best join

@@ -15,9 +15,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Selects the partitions for which all conjuncts can be true. Conjuncts are evaluated on the typed
- * partition values, not on the partitions' names. A conjunct is ignored if it reads a non-partition
- * column. A partition is kept if a conjunct cannot be evaluated for it.
+ * Selects the table partitions that a scan must read: those for which all conjuncts (AND terms) of
+ * the filter can be true. Conjuncts are evaluated on the typed partition values, not on the
+ * partitions' names. A conjunct is ignored if it reads a non-partition column. A partition is kept
+ * if a conjunct cannot be evaluated for it.
  */
 final class PartitionPruning {
   /** Evaluates a constant expression to a literal. */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates conditions for partition pruning. Given the distinct combinations of partition column
- * values, it finds the combinations for which a condition can be true. SQL that a tool generates
- * can have thousands of comparisons in one condition. Comparisons of a column with a constant
- * therefore use an index; all other conditions are evaluated once for each combination.
+ * values, this class finds the combinations for which a condition can be true. SQL that a tool
+ * generates can have thousands of comparisons in one condition. Comparisons of a column with a
+ * constant therefore use an index; all other conditions are evaluated once for each combination.
  */
 final class PartitionValueIndex {
   /** Evaluates a constant expression to a literal. */
@@ -32,10 +32,10 @@ final class PartitionValueIndex {
   private final List<List<Literal>> valueCombinations;
 
   /**
-   * For each column and value, the combinations in which the column has that value. The outer key
-   * is the column's position in {@link #partitionColumnNames}, and the inner key is the value. Each
-   * list holds positions in {@link #valueCombinations}. Lists are used because a bit set for each
-   * value would take too much memory.
+   * Maps each column and value to the combinations in which the column has that value. The outer
+   * key is the column's position in {@link #partitionColumnNames}, and the inner key is the value.
+   * Each list holds positions in {@link #valueCombinations}. Lists are used because a bit set for
+   * each value would take too much memory.
    */
   private final Map<Integer, Map<Literal, List<Integer>>> indexesByColumn = new HashMap<>();
 

@@ -28,8 +28,9 @@ import org.apache.calcite.rel.RelNode;
 
 /**
  * Turns the logical plan from the analyzer into a distributed plan: optimises the tree, chooses
- * operators, splits the plan into fragments and translates expressions. Stateless. Planning is
- * recursive, so it runs on a separate thread with a large stack while the caller waits.
+ * operators, splits the plan into fragments and translates expressions. A fragment is the part of a
+ * plan between exchanges. This class has no state. Planning is recursive, so it runs on a separate
+ * thread with a large stack while the caller waits.
  */
 public final class PhysicalPlanner {
   private PhysicalPlanner() {}

@@ -21,9 +21,9 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /**
  * Turns the operands of range comparisons in a join condition into columns of the join's inputs.
- * This applies only to joins without equality keys. Each operand is then computed once per input
- * row instead of once per pair of rows. The join operator can also use the new columns to look up
- * matching rows.
+ * The rewrite applies only to joins without equality keys. Each operand is then computed once per
+ * input row instead of once per pair of rows. The join operator can also use the new columns to
+ * look up matching rows.
  *
  * <pre>
  *   a JOIN b ON a.x &lt; b.y + 1    →    a JOIN (b, y + 1 AS $key0) ON a.x &lt; $key0

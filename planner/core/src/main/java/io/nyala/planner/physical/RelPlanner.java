@@ -44,10 +44,10 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Plans relational nodes from the leaves upwards. For each node, it chooses the physical operator
- * and the placement, which is the distribution of the node's rows over tasks. Scans, joins,
- * aggregations, sorts and windows are delegated to separate planner classes. Each query has its own
- * instance, used by one thread.
+ * Plans relational nodes from the leaves upwards. For each node, this class chooses the physical
+ * operator and the placement, which is the distribution of the node's rows over tasks. Scans,
+ * joins, aggregations, sorts and windows are delegated to separate planner classes. Each query has
+ * its own instance, used by one thread.
  */
 final class RelPlanner {
   private final FragmentBuilder fragments;
@@ -181,8 +181,9 @@ final class RelPlanner {
   }
 
   /**
-   * Plans a node whose consumer depends on the order of rows. If the node ends with DISTRIBUTE BY
-   * or SORT BY, the rows stay in the tasks and in the order that these clauses specify.
+   * Plans a node whose consumer depends on the order of rows. If the node's last operation, apart
+   * from projections, is DISTRIBUTE BY or SORT BY, the rows stay in the tasks and in the order that
+   * these clauses specify.
    */
   PhysicalRel planKeepingTaskOrder(RelNode rel) {
     if (!DistributeAndSort.isAtTopOf(rel)) {

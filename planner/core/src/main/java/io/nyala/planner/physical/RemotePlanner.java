@@ -50,8 +50,8 @@ import org.apache.calcite.rex.RexNode;
  * </pre>
  *
  * <p>No operator is pushed down for a protected table, so that the database never sees a security
- * policy's conditions. The database gets only the list of columns to read. These tables are
- * protected:
+ * policy's conditions. The database gets only the list of columns to read. The following tables
+ * count as protected:
  *
  * <ul>
  *   <li>tables with a row filter or column mask
@@ -109,8 +109,8 @@ final class RemotePlanner {
 
   /**
    * Plans a whole subtree as one scan. Returns empty if the subtree cannot be pushed down. Also
-   * returns empty if its root is a projection that computes values, because the executors compute
-   * these values.
+   * returns empty if the root of the subtree is a projection that computes values, because such
+   * projections are left to Nyala's executors.
    */
   Optional<PhysicalRel> plan(RelNode rel) {
     boolean computes =
@@ -121,8 +121,8 @@ final class RemotePlanner {
 
   /**
    * Plans the input of a filter as one scan. The database may receive only a part of the filter's
-   * condition. It then returns all matching rows and possibly others, so the caller must still
-   * apply the whole filter.
+   * condition. The database then returns all matching rows and possibly others, so the caller must
+   * still apply the whole filter.
    */
   Optional<PhysicalRel> planInputOf(Filter filter) {
     return plan(

@@ -32,8 +32,8 @@ import org.apache.calcite.rel.type.RelDataTypeField;
  */
 final class ScanEstimator implements TableEstimates {
   /**
-   * The assumed row count of a table whose size is unknown. It is also used for a table with a row
-   * filter, whose real size must not be revealed.
+   * The assumed row count of a table whose size is unknown. This count is also used for a table
+   * with a row filter, whose real size must not be revealed.
    */
   static final double DEFAULT_ROWS = 1_000_000;
 

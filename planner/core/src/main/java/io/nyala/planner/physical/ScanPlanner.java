@@ -273,8 +273,8 @@ final class ScanPlanner {
   }
 
   /**
-   * Returns the conjuncts that can be used for pruning, as expressions over the scan's columns.
-   * They come from the policy's row filter and from the user's pushed-down conditions.
+   * Returns the conjuncts that can be used for pruning, as expressions over the scan's columns. The
+   * conjuncts come from the policy's row filter and from the user's pushed-down conditions.
    */
   private List<Expression> pruningConjuncts(
       RawTableScan scan, SecureScan secureScan, List<RexNode> policyConjuncts) {

@@ -28,7 +28,7 @@ import org.apache.calcite.rex.RexUtil;
 
 /**
  * Finds subtrees that occur several times in an optimised tree and are worth computing only once.
- * They come, for example, from a common table expression or a view that is read twice.
+ * Such subtrees come, for example, from a common table expression or a view that is read twice.
  *
  * <pre>
  *   Join                          Join
@@ -198,9 +198,9 @@ final class SharedSubtrees {
 
   /**
    * Adds the properties of a protected scan to a structure key. Two fields of the scan's access
-   * decision are left out, because they add no information. Its column list follows from the
-   * scanned columns, which are already in the key. Its cryptographic signature follows from its
-   * other fields and from the query.
+   * decision are left out, because they add no information. The decision's column list follows from
+   * the scanned columns, which are already in the key. The decision's cryptographic signature
+   * follows from its other fields and from the query.
    */
   private void addScanToKey(SecureScan scan, List<Object> key, List<RexNode> expressions) {
     AccessDecision decision = scan.accessDecision();

@@ -37,9 +37,9 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexWindowBound;
 
 /**
- * Plans projections with window functions. Functions with the same partition keys and order share
- * one operator. An exchange below each operator brings rows with equal partition keys into the same
- * task, if they are not there already.
+ * Plans projections with window functions. Window functions with the same partition keys and sort
+ * order share one window operator. An exchange below each operator brings rows with equal partition
+ * keys into the same task, unless such rows are already in the same task.
  *
  * <pre>
  *   Project(expressions over columns)
@@ -119,7 +119,8 @@ final class WindowPlanner {
               + windows
               + " windows with different PARTITION BY and ORDER BY; the limit is "
               + MAX_WINDOWS
-              + ". Compute some of the window functions in a separate statement, and store the result in a table");
+              + ". Compute some of the window functions in a separate statement, and store the"
+              + " result in a table");
     }
   }
 

@@ -88,9 +88,9 @@ final class WritePlanner {
   }
 
   /**
-   * Prepares the partition values by which rows are routed to writers. For Iceberg, adds the
-   * results of the partition transforms. For a full ACID table, replaces the values that mean
-   * Hive's default partition by NULL.
+   * Prepares the partition values by which rows are routed to writers. For an Iceberg table, adds
+   * the results of the partition transforms as columns. For a full ACID table, replaces the values
+   * that mean Hive's default partition by NULL.
    */
   static RelNode withPartitionValues(RelNode rows, WriteSpec write) {
     return write.icebergWrite().isPresent()

@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A query that is ready to run.
+ * Holds the distributed plan of a query that is ready to run, and the information that EXPLAIN
+ * shows about the plan.
  *
  * @param plan the plan fragments, which are the parts of the plan between exchanges
  * @param scans one entry per table scan in the plan
@@ -35,8 +36,8 @@ import java.util.function.UnaryOperator;
  *     does not show these fragments.
  * @param logicalPlanText the optimised tree as EXPLAIN LOGICAL prints it
  * @param usedMaterializedViews the materialized views that the plan reads instead of tables
- * @param isReusable whether later runs of the statement can use this plan. This is false if the
- *     plan depends on values that are specific to one run, such as the start time.
+ * @param isReusable whether later runs of the statement can use this plan. A plan is not reusable
+ *     if it depends on values that are specific to one run, such as the start time.
  */
 public record PlannedQuery(
     DistributedPlan plan,
@@ -67,7 +68,8 @@ public record PlannedQuery(
       QueryConstants constants, UnaryOperator<AccessDecision> renewDecision) {
     if (!isReusable) {
       throw new IllegalStateException(
-          "The plan cannot be reused, because it contains values that are valid only for its first run");
+          "The plan cannot be reused, because it contains values that are valid only for its"
+              + " first run");
     }
     List<PlanFragment> fragments = new ArrayList<>();
     for (PlanFragment fragment : plan.fragments()) {

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Describes which partitions and buckets one table scan reads. The coordinator asks the storage
- * layer for the splits (file ranges) that contain this data.
+ * layer for the splits (file ranges) of these partitions and buckets.
  *
  * @param nodeId the id of the {@link io.nyala.spi.plan.PlanNode.TableScan}
  * @param partitions the partitions that remain after pruning
@@ -38,8 +38,8 @@ public record PlannedScan(
    * The statistics that the planner had for the partitions that remain after pruning.
    *
    * @param bytes the total size of the files
-   * @param lacksColumnStatistics whether the scan reads stored columns, and none of these columns
-   *     has statistics
+   * @param lacksColumnStatistics whether the scan reads columns that are stored in the files (not
+   *     partition columns), and none of these columns has statistics
    */
   public record KnownStatistics(
       OptionalLong rows, OptionalLong bytes, boolean lacksColumnStatistics) {
@@ -52,7 +52,7 @@ public record PlannedScan(
     pruningColumns = Set.copyOf(pruningColumns);
   }
 
-  /** Creates the entry for one table of a SELECT that another database runs. */
+  /** Creates the scan description for one table of a SELECT that a remote database runs. */
   public static PlannedScan ofRemoteSelect(int nodeId, TableSnapshot table, RemoteSelect select) {
     return new PlannedScan(
         nodeId,

@@ -60,8 +60,8 @@ public final class ColumnPruning {
   /**
    * A pruned node, which produces only some fields of the original one.
    *
-   * @param originalFields for each field of {@code rel}, in order, its position in the original
-   *     node
+   * @param originalFields the position in the original node of each field of {@code rel}, in the
+   *     order of these fields
    * @param newPositions maps a field's position in the original node to its position in {@code rel}
    */
   private record PrunedNode(
@@ -198,7 +198,7 @@ public final class ColumnPruning {
 
   /**
    * Returns whether two projections may be merged. Merging is not allowed if an expression of the
-   * lower projection would then be computed several times. It is also not allowed if the upper
+   * lower projection would then be computed several times. Merging is also not allowed if the upper
    * projection reads an expression that must stay where it is, such as the non-deterministic {@code
    * rand()}.
    */

@@ -20,8 +20,8 @@ import org.apache.calcite.rex.RexUtil;
 
 /**
  * Replaces subtrees that cannot return rows by an empty VALUES node, so that their tables are not
- * scanned. An example is a filter whose condition is never true. An aggregate without GROUP BY is
- * kept, because it returns one row even for an empty input.
+ * scanned. An example of such a subtree is a filter whose condition is never true. An aggregate
+ * without GROUP BY is kept, because it returns one row even for an empty input.
  */
 public final class EmptyPropagation {
   private EmptyPropagation() {}
@@ -115,7 +115,8 @@ public final class EmptyPropagation {
 
   /**
    * Replaces a mark join whose right input is empty. A mark join appends a boolean column, the
-   * mark, that shows whether a left row has a match. Here the mark is always false.
+   * mark, that shows whether a left row has a match. With an empty right input, the mark is always
+   * false.
    */
   private static RelNode appendFalseMark(Join join) {
     List<RexNode> outputs = new ArrayList<>(RelNodes.fields(join.getLeft()));

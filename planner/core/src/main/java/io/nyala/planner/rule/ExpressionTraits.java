@@ -39,16 +39,17 @@ public final class ExpressionTraits {
   }
 
   /**
-   * Returns whether equal inputs always give the expression equal results. A counterexample is the
-   * cast of a floating-point number to a string: 0.0 and -0.0 are equal, but their strings differ.
+   * Returns whether the expression always returns equal results for inputs that compare as equal. A
+   * counterexample is the cast of a floating-point number to a string: 0.0 and -0.0 are equal, but
+   * their strings differ.
    */
   public static boolean isSameForEqualValues(RexNode rex) {
     return isSameForEqualValues(rex, true);
   }
 
   /**
-   * Returns whether equal inputs always give a subexpression results that its enclosing expression
-   * treats as equal.
+   * Returns whether, for inputs that compare as equal, a subexpression always returns results that
+   * the enclosing expression treats as equal.
    *
    * @param isOnlyCompared true if the enclosing expression cannot tell equal values of {@code rex}
    *     apart. For example, a comparison cannot tell 0.0 from -0.0.

@@ -22,8 +22,8 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /**
  * Decides where to evaluate each conjunct of a join condition or of a filter above the join: on one
- * of the inputs, in the join condition, or above the join. It also copies conditions across equal
- * join keys: {@code a.k = b.k AND a.k > 5} implies {@code b.k > 5}.
+ * of the inputs, in the join condition, or above the join. This class also copies conditions across
+ * equal join keys: {@code a.k = b.k AND a.k > 5} implies {@code b.k > 5}.
  */
 final class JoinPredicates {
   private final Join join;
@@ -177,7 +177,7 @@ final class JoinPredicates {
 
   /**
    * For each equality {@code a.k = b.k} of the join, copies the conditions on one key column to the
-   * other key column, where the join type allows it.
+   * other key column, if the join type allows such a copy.
    */
   private void copyConditionsBetweenEqualKeys() {
     Map<Integer, List<RexNode>> leftPredicatesByColumn = groupBySingleColumn(leftInputConjuncts);

@@ -8,10 +8,10 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Decides whether an expression is leakproof. A leakproof expression reveals nothing about a hidden
- * row, even if it is evaluated on that row. A user can observe both errors and running time. The
- * expression must therefore never fail, and its running time must not depend on the values. Only
- * expressions on an allow-list qualify.
+ * Decides whether an expression is leakproof. A leakproof expression reveals nothing about a row
+ * that a row filter hides from the user, even if the expression is evaluated on that row. A user
+ * can observe both errors and running time. The expression must therefore never fail, and its
+ * running time must not depend on the values. Only expressions on an allow-list qualify.
  */
 public final class Leakproof {
   private Leakproof() {}

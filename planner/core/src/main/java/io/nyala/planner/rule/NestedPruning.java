@@ -31,8 +31,8 @@ import org.apache.calcite.sql.SqlKind;
  * </pre>
  *
  * Column types and field references do not change. The scan returns NULL for the skipped parts,
- * which no expression uses. Any expression that this rule cannot analyse is assumed to read the
- * whole value.
+ * which no expression uses. An expression that this rule cannot analyse is assumed to read all
+ * parts of the columns that it refers to.
  *
  * <p>In the example, RawTableScan reads the files, and SecureScan applies the table's row filter
  * and column masks. The RawTableScan also reads any parts that are needed by the row filter or the

@@ -28,8 +28,8 @@ import org.apache.calcite.sql.fun.SqlCaseOperator;
 /**
  * Folds constants in a plan. A call whose arguments are all constants is evaluated by Nyala's
  * expression interpreter and replaced by its value. The rule also drops operands of AND and OR, and
- * branches of CASE, if constants make them irrelevant. Calls whose evaluation fails are left for
- * run time.
+ * branches of CASE, if constants make them irrelevant. A call whose evaluation fails stays in the
+ * plan and is evaluated at run time.
  */
 public final class PlanConstantFolding {
   private final UnaryOperator<Expression> interpreter;

@@ -21,9 +21,9 @@ import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Moves conditions as close to the scans as possible without changing the result. It also converts
- * an outer join to an inner join if a condition removes the NULL-padded rows. If two join keys are
- * equal, conditions on one key are copied to the other key.
+ * Moves conditions as close to the scans as possible without changing the result. The rule also
+ * converts an outer join to an inner join if a condition removes the NULL-padded rows. If two join
+ * keys are equal, conditions on one key are copied to the other key.
  *
  * <pre>
  *   Filter(a.x = 1 AND b.y &gt; 2)              Join(a.k = b.k)

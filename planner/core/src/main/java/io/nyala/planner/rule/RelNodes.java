@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  * nullability of fields.
  */
 public final class RelNodes {
-  /** The factory to pass to Calcite's built-in rules. Its builders do not simplify expressions. */
+  /**
+   * The factory to pass to Calcite's built-in rules. The builders that this factory creates do not
+   * simplify expressions.
+   */
   public static final RelBuilderFactory BUILDER_FACTORY =
       RelBuilder.proto(Contexts.of(RelClusters.BUILDER_CONFIG));
 

@@ -19,8 +19,8 @@ import org.apache.calcite.sql.SqlKind;
 /**
  * Decides whether a tree returns the same rows to every user at any time, as long as its tables do
  * not change. The tree must not contain a LIMIT, a user-defined function, or a table with a row
- * filter or mask. Its built-in functions must not depend on random numbers, the time, the time zone
- * or the user.
+ * filter or mask. The built-in functions in the tree must not depend on random numbers, the time,
+ * the time zone or the user.
  */
 public final class RepeatableRows {
   private RepeatableRows() {}

@@ -16,9 +16,9 @@ import org.apache.calcite.rex.RexNode;
  * can skip data.
  *
  * <p>A SecureScan applies a table's row filter and column masks. Pushed conjuncts are evaluated on
- * the data before it is filtered or masked. A conjunct is therefore pushed only if it reads no
- * masked column and cannot reveal hidden rows through errors or running time; see {@link
- * Leakproof}.
+ * the stored data, before the row filter and the masks apply. A conjunct is therefore pushed only
+ * if it reads no masked column and cannot reveal hidden rows through errors or running time; see
+ * {@link Leakproof}.
  *
  * <p>Pushed conjuncts also stay in the filter above the scan, so the query's result does not depend
  * on the push-down.

@@ -29,10 +29,12 @@ final class UsedParts {
     this.partsByField = new ReadParts[fieldCount];
   }
 
+  /** Returns an instance in which no field of the node is used. */
   static UsedParts none(RelNode rel) {
     return new UsedParts(rel.getRowType().getFieldCount());
   }
 
+  /** Returns an instance in which all parts of all fields of the node are used. */
   static UsedParts whole(RelNode rel) {
     UsedParts all = none(rel);
     Arrays.fill(all.partsByField, ReadParts.WHOLE);

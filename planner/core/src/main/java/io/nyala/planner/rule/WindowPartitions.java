@@ -12,7 +12,8 @@ import org.apache.calcite.util.ImmutableBitSet;
 
 /**
  * Finds the PARTITION BY keys that all window functions of a projection share. A condition on these
- * keys keeps or drops whole window partitions, so it may be moved below the window functions.
+ * keys keeps or drops whole window partitions, so the condition may be moved below the window
+ * functions.
  */
 final class WindowPartitions {
   private WindowPartitions() {}

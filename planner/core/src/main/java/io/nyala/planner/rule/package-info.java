@@ -1,8 +1,8 @@
 /**
- * Rewrites of the relational tree that do not change its result. Each rewrite is a class that takes
- * a whole tree. A rewrite returns the same tree if it has nothing to change. When a rewrite is
- * applied repeatedly, it must reach a fixed point. The order of the rewrites and the settings that
- * disable them are in the package {@code io.nyala.planner.phase}.
+ * Contains the optimizer rules, which rewrite the relational tree without changing its result. Each
+ * rewrite is a class whose input is a whole tree. A rewrite returns the same tree if it has nothing
+ * to change. When a rewrite is applied repeatedly, it must reach a fixed point. The order of the
+ * rewrites and the settings that disable them are in the package {@code io.nyala.planner.phase}.
  *
  * <p>This package holds the rewrites that move or remove conditions, columns, limits and constants,
  * and the helpers that all rewrites share. {@link io.nyala.planner.rule.RelNodes} creates nodes,

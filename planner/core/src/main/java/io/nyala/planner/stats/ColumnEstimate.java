@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param low the smallest value as a number, in days for dates and timestamps; NaN if unknown or
  *     not numeric
  * @param high the largest value in the same unit; NaN if unknown or not numeric
- * @param widthBytes the average size of a value in memory in bytes
+ * @param widthBytes the average size of a value in memory, in bytes
  * @param histogram the distribution of the values in the table; null if unknown or if a filter
  *     above the scan has narrowed the range of the values
  * @param sourceScan the table scan that produced the column's values; null if the values are

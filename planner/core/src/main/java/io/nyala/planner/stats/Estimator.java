@@ -242,8 +242,8 @@ public final class Estimator {
 
   /**
    * Returns whether a column is a flag: at most one byte wide, with at most two distinct values. A
-   * flag is assumed to act only as a condition, as in {@code IF(flag, x, NULL)}. It is therefore
-   * ignored when the distinct values of an expression are estimated.
+   * flag is assumed to act only as a condition, as in {@code IF(flag, x, NULL)}. A flag is
+   * therefore ignored when the distinct values of an expression are estimated.
    */
   private static boolean isFlag(ColumnEstimate column) {
     return column.widthBytes() <= 1 && column.distinctValues() <= 2;

@@ -9,8 +9,8 @@ import org.apache.calcite.sql.SqlKind;
 
 /**
  * Estimates the size of a join. The row counts of both inputs are multiplied. The product is
- * divided by the number of distinct keys of the input that has more distinct keys. This assumes
- * that every key value of the side with fewer distinct keys also occurs on the other side.
+ * divided by the number of distinct keys of the input that has more distinct keys. The formula
+ * assumes that every key value of the side with fewer distinct keys also occurs on the other side.
  */
 public final class JoinEstimate {
   /**

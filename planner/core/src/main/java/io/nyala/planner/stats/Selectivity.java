@@ -68,8 +68,8 @@ public final class Selectivity {
   }
 
   /**
-   * Returns how many distinct values of a column can satisfy a condition at most, for example 2 for
-   * {@code x IN (1, 5)}. Returns infinity if the condition sets no such limit.
+   * Returns the maximum number of distinct values of a column that can satisfy a condition, for
+   * example 2 for {@code x IN (1, 5)}. Returns infinity if the condition sets no such limit.
    */
   static double maxMatchingValues(RexNode condition, int column) {
     if (!(condition instanceof RexCall call)) {
@@ -184,7 +184,7 @@ public final class Selectivity {
     Integer left = columnIgnoringCasts(operands.get(0));
     Integer right = columnIgnoringCasts(operands.get(1));
     if (left != null && left.equals(right)) {
-      // true unless the value is NULL, because NULL = NULL is not true
+      // The condition x = x is true for every row in which x is not NULL.
       return 1 - columns.get(left).nullFraction();
     }
     if (left != null && right != null) {

@@ -35,12 +35,12 @@ import java.util.function.UnaryOperator;
  * source, such as a row filter, may equal a constant of the statement by chance. That literal is
  * the same in both plans, so it does not become a placeholder.
  *
- * <p>Every constant that differs between the two statements must get a placeholder. Otherwise no
- * template is created. A constant gets no placeholder if an optimizer rule has removed its
+ * <p>No template is created unless every constant that differs between the two statements gets a
+ * placeholder. For example, a constant gets no placeholder if an optimizer rule has removed its
  * condition from the plans.
  *
- * <p>Only constants that {@link ReplaceableConstants} has selected may differ. For these constants,
- * the rest of the plan is the same whatever their values are.
+ * <p>Only constants that {@link ReplaceableConstants} has selected may differ. The values of those
+ * constants do not affect the rest of the plan.
  */
 public final class PlanTemplate {
   /**
@@ -174,9 +174,9 @@ public final class PlanTemplate {
   }
 
   /**
-   * Compares two plans node by node. Each merge method takes corresponding parts of both plans. It
-   * returns the part of the first plan, with placeholders where the literals differ. Any other
-   * difference sets {@code plansMatch} to false.
+   * Compares two plans node by node. Each merge method takes corresponding parts of both plans. The
+   * method returns the part of the first plan, with placeholders where the literals differ. Any
+   * other difference sets {@code plansMatch} to false.
    */
   private static final class PlanComparison {
     private final List<Object> values;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The constants in the text of a SQL statement. A constant is an integer literal without a sign or
- * suffix, or a string literal in single quotes. Two statements with the same {@link
- * #textWithMarkers} differ only in these constants.
+ * Holds the constants that appear in the text of a SQL statement. A constant is an integer literal
+ * without a sign or suffix, or a string literal in single quotes. Two statements with the same
+ * {@link #textWithMarkers} differ only in these constants.
  *
  * @param textWithMarkers the statement text with a marker character in place of each constant
  * @param constants the constants in the order in which they appear in the text

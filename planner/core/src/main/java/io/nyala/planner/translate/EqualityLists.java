@@ -18,7 +18,9 @@ import java.util.Map;
  * needs only one lookup per value, whereas equalities are evaluated one by one.
  */
 final class EqualityLists {
-  /** The minimum number of equalities to replace. With fewer, an IN list is not faster. */
+  /**
+   * The minimum number of equalities to replace. With fewer equalities, an IN list is not faster.
+   */
   private static final int MIN_EQUALITIES = 16;
 
   private EqualityLists() {}

@@ -15,9 +15,9 @@ import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexSubQuery;
 
 /**
- * Limits the nesting depth of plans and their expressions. The planner runs on a thread with a
- * large stack. The code that later sends, reads, compiles and evaluates the plan is also recursive,
- * but it runs on threads with stacks of ordinary size.
+ * Limits the nesting depth of plans and their expressions, to prevent stack overflows. The planner
+ * runs on a thread with a large stack. The code that later sends, reads, compiles and evaluates the
+ * plan is also recursive, but it runs on threads with stacks of ordinary size.
  */
 public final class PlanDepth {
   /**

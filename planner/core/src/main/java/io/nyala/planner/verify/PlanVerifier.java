@@ -34,9 +34,9 @@ import org.apache.calcite.rex.RexSubQuery;
  *       filter and column masks.
  *   <li>Each scan reads only columns that are listed in its access decision. The access decision
  *       records what the user was authorized to read.
- *   <li>A conjunct of the user's query was pushed into a protected scan only if the conjunct is
- *       leakproof and reads no masked column. A leakproof conjunct cannot reveal a hidden row
- *       through an error or its running time.
+ *   <li>Each conjunct of the user's query that was pushed into a protected scan is leakproof and
+ *       reads no masked column. A leakproof conjunct cannot reveal a hidden row through an error or
+ *       its running time.
  * </ul>
  */
 public final class PlanVerifier {

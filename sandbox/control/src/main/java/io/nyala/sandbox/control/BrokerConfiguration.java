@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the settings of the sandbox's Kafka broker and of its clients. The broker's client port
- * and controller port both require Kerberos. Only Nyala's processes, the administrator and the ETL
- * account may use the broker, so other users cannot bypass the access policies of Kafka tables by
- * connecting to the broker directly.
+ * Writes the settings of the Kafka broker in the sandbox (Nyala's local test cluster), and of the
+ * broker's clients. The broker's client port and controller port both require Kerberos. Only
+ * Nyala's processes, the administrator and the ETL account may use the broker, so other users
+ * cannot bypass the access policies of Kafka tables by connecting to the broker directly.
  */
 final class BrokerConfiguration {
   private final SandboxLayout layout;

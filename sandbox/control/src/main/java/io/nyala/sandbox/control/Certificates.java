@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Creates the key store and the trust store for the sandbox's HTTPS ports. The JDK's keytool
- * generates the key pair. Both stores are created once and then reused.
+ * Creates the key store and the trust store for the HTTPS ports of the sandbox, Nyala's local test
+ * cluster. The JDK's keytool generates the key pair. Both stores are created once and then reused.
  */
 final class Certificates {
   /**
@@ -56,7 +56,8 @@ final class Certificates {
     SandboxLayout.writeOwnerOnlyFile(passwordFile, HexFormat.of().formatHex(random));
     Files.deleteIfExists(keyStore);
     runKeytool(
-        "-genkeypair -alias sandbox -keyalg EC -groupname secp256r1 -dname CN=localhost -validity 3650"
+        "-genkeypair -alias sandbox -keyalg EC -groupname secp256r1 -dname CN=localhost -validity"
+            + " 3650"
             + " -ext san=dns:localhost,ip:127.0.0.1"
             + furtherHosts.stream().map(host -> ",dns:" + host).collect(Collectors.joining())
             + " -storetype PKCS12 -storepass:file",

@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Writes the Hadoop configuration of a sandbox: the files for clients ({@link #writeClientFiles})
- * and the additional settings of the daemons ({@link #writeDaemonFiles}).
+ * Writes the Hadoop configuration of a sandbox (Nyala's local test cluster): the files for clients
+ * ({@link #writeClientFiles}) and the additional settings of the daemons ({@link
+ * #writeDaemonFiles}).
  */
 final class HadoopConfiguration {
   /**
@@ -98,7 +99,8 @@ final class HadoopConfiguration {
   }
 
   /**
-   * Writes {@code ssl-client.xml}, with which Hadoop trusts the HTTPS ports of the HDFS daemons.
+   * Writes {@code ssl-client.xml}, which makes Hadoop clients trust the TLS certificate of the HDFS
+   * daemons.
    */
   void writeTlsClientFile(Path directory, String tlsPassword) throws IOException {
     new ConfigurationFile()

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Stops, starts and reports the state of individual HDFS daemons in a running sandbox. Each daemon
- * is called a role and has a name such as {@code namenode1}, {@code zkfc2} or {@code datanode4}.
- * All roles may share one JVM, or each NameNode may have its own process.
+ * Stops, starts and reports the state of individual HDFS daemons in a running sandbox (Nyala's
+ * local test cluster). Each daemon is called a role and has a name such as {@code namenode1},
+ * {@code zkfc2} or {@code datanode4}. All roles may share one JVM, or each NameNode may have its
+ * own process.
  */
 public final class HdfsControl {
   private static final int CONNECT_TIMEOUT_MILLIS = 2000;
@@ -112,7 +113,8 @@ public final class HdfsControl {
                 () ->
                     new IOException(
                         process.name()
-                            + " is not ready for control requests; it is starting or stopped"));
+                            + " is not ready for control requests; it is still starting or has"
+                            + " stopped"));
     String address =
         new ObjectMapper().readTree(readyMessage).path("endpoints").path("control").asText();
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));

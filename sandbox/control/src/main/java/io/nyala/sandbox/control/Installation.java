@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Supplies the class path for each kind of sandbox process. The class path is either the directory
- * {@code lib/<name>} of an unpacked distribution, or an explicit list of files from a Maven build.
+ * Supplies the class path for each kind of process in the sandbox, Nyala's local test cluster. The
+ * class path is either the directory {@code lib/<name>} of an unpacked distribution, or an explicit
+ * list of files from a Maven build.
  */
 public final class Installation {
   /** System property with the directory of the distribution. */
@@ -111,8 +112,8 @@ public final class Installation {
   }
 
   /**
-   * Returns the directory of add-ons; empty if this installation was created from explicit class
-   * paths.
+   * Returns the directory of add-ons, which are optional jars such as the S3 connector; empty if
+   * this installation was created from explicit class paths.
    */
   public Optional<AddOnDirectory> addOns() {
     return home.map(AddOnDirectory::of);

@@ -18,9 +18,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * A process of the sandbox. The process may outlive the {@code nyala} command (the launcher) that
- * started it. A pid file identifies the process by its id and its start time, because the operating
- * system may reuse the id for another process.
+ * Starts, watches and stops one process of the sandbox, Nyala's local test cluster. The process may
+ * outlive the {@code nyala} command (the launcher) that started it. A pid file identifies the
+ * process by its id and its start time, because the operating system may reuse the id for another
+ * process.
  */
 public final class ManagedProcess {
   private static final Path SETSID = Path.of("/usr/bin/setsid");

@@ -3,7 +3,7 @@ package io.nyala.sandbox.control;
 import java.util.List;
 
 /**
- * Describes how to start a process.
+ * Describes how to start one process of the sandbox, Nyala's local test cluster.
  *
  * @param name the process's name, unique in the sandbox. It is used to name the log file, the pid
  *     file and the file that signals readiness.

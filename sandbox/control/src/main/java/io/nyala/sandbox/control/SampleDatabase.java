@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.UUID;
 
-/** The address, the login and the configuration of the sandbox's H2 server. */
+/**
+ * Provides the address, the login and the configuration of the H2 database server in the sandbox,
+ * Nyala's local test cluster.
+ */
 public record SampleDatabase(SandboxLayout layout, SandboxPorts ports) {
   /** The name of the database and of its user. */
   public static final String NAME = "shop";

@@ -309,8 +309,8 @@ public final class Sandbox {
   }
 
   /**
-   * Starts one process and waits until it is ready. Use it for a process that was killed, or that
-   * was left out when the sandbox started.
+   * Starts one process and waits until it is ready. Does not stop a running process. Use this
+   * method for a process that was killed, or that was left out when the sandbox started.
    */
   public void restart(String name, SandboxOptions options)
       throws IOException, InterruptedException {
@@ -341,8 +341,8 @@ public final class Sandbox {
   }
 
   /**
-   * Returns a URL for Nyala's driver that starts at the first of the given coordinators, and fails
-   * over to the others.
+   * Returns a URL for Nyala's driver with which the driver connects to the first of the given
+   * coordinators, and fails over to the others.
    */
   public String failoverUrl(String database, String... coordinators) throws IOException {
     List<String> addresses = new ArrayList<>();

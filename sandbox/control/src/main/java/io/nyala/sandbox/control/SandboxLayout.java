@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The paths in a sandbox's directory. Data, keys, policies and configuration are all stored below
- * this directory. A restart therefore loses nothing, and deleting the directory removes the sandbox
- * completely.
+ * The paths in the directory of a sandbox, Nyala's local test cluster. Data, keys, policies and
+ * configuration are all stored below this directory. A restart therefore loses nothing, and
+ * deleting the directory removes the sandbox completely.
  *
  * @param root absolute path of the directory
  */

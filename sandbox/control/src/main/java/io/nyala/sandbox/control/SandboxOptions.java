@@ -27,10 +27,10 @@ public record SandboxOptions(
     String executorHeap,
     Map<String, String> executorSettings,
     boolean encryptsHadoopCalls) {
-  /** The name of the Kafka broker. */
+  /** The service name of the Kafka broker. */
   public static final String KAFKA = "kafka";
 
-  /** The name of the H2 server with the {@link SampleDatabase}. */
+  /** The service name of the H2 server with the {@link SampleDatabase}. */
   public static final String DATABASE = "database";
 
   /** The name of the second coordinator, which {@link #withCoordinators} adds. */

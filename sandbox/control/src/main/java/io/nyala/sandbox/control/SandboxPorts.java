@@ -15,9 +15,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The ports of a sandbox. The first start chooses free ports and stores them in a file. Later
- * starts keep the stored ports, except for ports that another program has taken in the meantime.
- * All ports are below the ephemeral port range, so outgoing connections cannot occupy them.
+ * The network ports of a sandbox, Nyala's local test cluster. The first start chooses free ports
+ * and stores them in a file. Later starts keep the stored ports, except for ports that another
+ * program has taken in the meantime. All ports are below the ephemeral port range, so outgoing
+ * connections cannot occupy them.
  */
 public final class SandboxPorts {
   private static final int LOWEST_PORT = 20_000;
@@ -103,7 +104,7 @@ public final class SandboxPorts {
       chosen.setProperty(name, Integer.toString(port));
     }
     try (Writer writer = Files.newBufferedWriter(file)) {
-      chosen.store(writer, "Ports of this sandbox, on loopback");
+      chosen.store(writer, "Ports of this sandbox on the loopback address");
     }
     return new SandboxPorts(chosen);
   }

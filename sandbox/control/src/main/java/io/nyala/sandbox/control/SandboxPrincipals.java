@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The Kerberos principals of a sandbox. Services are identified by the name of their keytab, and
- * users by their short name. This class also defines the users' groups.
+ * The Kerberos principals of a sandbox, Nyala's local test cluster. Services are identified by the
+ * name of their keytab, and users by their short name. This class also defines the users' groups.
  */
 public final class SandboxPrincipals {
   /** Short name of the administrator, who may change policies and run every SQL statement. */

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.Stream;
 
-/** Specifies the processes of a sandbox and the order in which they are started and stopped. */
+/**
+ * Specifies the processes of a sandbox (Nyala's local test cluster) and the order in which they are
+ * started and stopped.
+ */
 final class SandboxProcesses {
   /**
    * Groups of process names, in the order of stopping. The processes of a group stop in parallel.

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The status of a sandbox at one moment. {@code sandbox status --json} prints it, with the names of
- * the record components as JSON keys.
+ * The status of a sandbox (Nyala's local test cluster) at one moment. {@code sandbox status --json}
+ * prints it, with the names of the record components as JSON keys.
  *
  * @param dataDirectory absolute path of the sandbox's directory
  * @param running whether any process runs
@@ -79,12 +79,14 @@ public record SandboxStatus(
             + SandboxPrincipals.ADMINISTRATOR,
         "Beeline (the command gets a Kerberos ticket for you):",
         "  bin/nyala beeline --data-dir " + dataDirectory + " --principal " + analyst.name(),
-        "JDBC with Nyala's driver (lib/jdbc/nyala-jdbc-*.jar); start Java with -Djava.security.krb5.conf="
+        "JDBC with Nyala's driver (lib/jdbc/nyala-jdbc-*.jar); start Java with"
+            + " -Djava.security.krb5.conf="
             + krb5Conf
             + ":",
         "  " + jdbcUrl + ";ticketCache=" + analyst.ticketCache(),
         "  " + jdbcUrl + ";user.principal=" + analyst.principal() + ";keytab=" + analyst.keytab(),
-        "JDBC with Hive's drivers; use the same -D option and set the environment variable KRB5CCNAME="
+        "JDBC with Hive's drivers; use the same -D option and set the environment variable"
+            + " KRB5CCNAME="
             + analyst.ticketCache()
             + ":",
         "  " + hiveJdbcUrl,

@@ -3,8 +3,8 @@ package io.nyala.sandbox.control;
 import java.time.Duration;
 
 /**
- * Receives a notification for each finished step while a sandbox starts. May be called by several
- * threads.
+ * Receives a notification for each finished step while a sandbox (Nyala's local test cluster)
+ * starts. May be called by several threads.
  */
 public interface StartupProgress {
   /**

@@ -16,9 +16,9 @@ import org.apache.kerby.kerberos.kerb.client.KrbOption;
 import org.apache.kerby.kerberos.kerb.type.ticket.TgtTicket;
 
 /**
- * Gets Kerberos tickets without kinit. Apache Kerby, the Kerberos library, keeps its options in
- * static fields and would mix up the tickets of simultaneous requests. This class therefore sends
- * only one request at a time in a JVM.
+ * Gets Kerberos tickets for the users of a sandbox (Nyala's local test cluster) without kinit.
+ * Apache Kerby, the Kerberos library, keeps its options in static fields and would mix up the
+ * tickets of simultaneous requests. This class therefore sends only one request at a time in a JVM.
  */
 public final class TicketCaches {
   private static final String ENCRYPTION_TYPES = "aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96";

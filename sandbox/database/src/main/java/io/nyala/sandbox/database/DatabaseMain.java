@@ -15,7 +15,10 @@ import java.util.Properties;
 import java.util.UUID;
 import org.h2.tools.Server;
 
-/** Main class of the process {@code database}, which serves the database {@code shop}. */
+/**
+ * Main class of the process {@code database}, which serves the sample H2 database {@code shop} in
+ * the sandbox, Nyala's local test cluster.
+ */
 public final class DatabaseMain {
   private static final String NAME = "shop";
   private static final String FILE_SUFFIX = ".mv.db";

@@ -19,10 +19,11 @@ import org.slf4j.LoggerFactory;
 /**
  * A socket for commands that stop or start a single service of this process, or ask for the states
  * of the services. Each service is identified by its role, such as {@code namenode1}. The commands
- * come from the sandbox's launcher, its guided tour and the tests. Listens on the loopback address
- * only. Each request is one line {@code <token> status | stop <role> | start <role>}. Each answer
- * is one line: {@code OK role=state ...} or {@code ERROR message}. The token is a secret that
- * authenticates the caller. The token is stored in a file that only the file's owner can read.
+ * come from the launcher of the sandbox (Nyala's local test cluster), from its guided tour and from
+ * tests. Listens on the loopback address only. Each request is one line {@code <token> status |
+ * stop <role> | start <role>}. Each answer is one line: {@code OK role=state ...} or {@code ERROR
+ * message}. The token is a secret that authenticates the caller. The token is stored in a file that
+ * only the file's owner can read.
  */
 final class ControlChannel implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlChannel.class);

@@ -1,9 +1,9 @@
 package io.nyala.sandbox.hdfs;
 
 /**
- * A running service of the sandbox, such as a NameNode. A static factory method of each
- * implementation starts the service. {@link #stop} is called once, either for a stop command of the
- * {@link ControlChannel} or by the JVM's shutdown hook.
+ * A running service, such as a NameNode, of the sandbox (Nyala's local test cluster). A static
+ * factory method of each implementation starts the service. {@link #stop} is called once, either
+ * for a stop command of the {@link ControlChannel} or by the JVM's shutdown hook.
  */
 interface Daemon {
   /** Stops the service's threads and closes its ports. */

@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /**
- * Identifies one daemon of the sandbox by its kind and its ordinal. If there are several daemons of
- * a kind, the ordinals start at 1, as in {@code namenode1}. Otherwise the ordinal is 0. Roles sort
- * in the order in which they are started. A daemon needs only daemons that come earlier in this
- * order.
+ * Identifies one daemon of the sandbox (Nyala's local test cluster) by its kind and its ordinal. If
+ * there are several daemons of a kind, the ordinals start at 1, as in {@code namenode1}. Otherwise
+ * the ordinal is 0. Roles sort in the order in which they are started. A daemon depends only on
+ * daemons that come earlier in this order.
  */
 record DaemonRole(Kind kind, int ordinal) implements Comparable<DaemonRole> {
   enum Kind {

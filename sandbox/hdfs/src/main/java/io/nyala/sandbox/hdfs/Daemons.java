@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the roles (sandbox services such as {@code namenode1}) that run in this JVM.
- * Roles are started in the order of their dependencies: all JournalNodes before any NameNode, for
- * example. Roles of the same kind are started in parallel. Thread-safe: commands of the {@link
- * ControlChannel} can stop and start single roles while the other roles run.
+ * Starts and stops the roles (services of the local test cluster, such as {@code namenode1}) that
+ * run in this JVM. Roles are started in the order of their dependencies: all JournalNodes before
+ * any NameNode, for example. Roles of the same kind are started in parallel. Thread-safe: commands
+ * of the {@link ControlChannel} can stop and start single roles while the other roles run.
  */
 final class Daemons {
   private static final Logger LOG = LoggerFactory.getLogger(Daemons.class);

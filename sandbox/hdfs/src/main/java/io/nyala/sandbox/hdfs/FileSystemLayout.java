@@ -13,9 +13,9 @@ import org.apache.hadoop.hdfs.DistributedFileSystem;
 import org.apache.hadoop.hdfs.protocol.HdfsConstants.DatanodeReportType;
 
 /**
- * Waits until HDFS accepts writes, then creates the initial directories of the sandbox: {@code
- * /tmp}, {@code /data}, the users' home directories and the warehouse. The caller must be logged in
- * as the HDFS superuser.
+ * Waits until HDFS accepts writes, then creates the initial directories of the sandbox (Nyala's
+ * local test cluster): {@code /tmp}, {@code /data}, the users' home directories and the warehouse.
+ * The caller must be logged in as the HDFS superuser.
  */
 final class FileSystemLayout {
   private static final int RETRY_MILLIS = 100;

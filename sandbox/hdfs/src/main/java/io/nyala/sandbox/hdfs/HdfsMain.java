@@ -15,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Main class of the process {@code hdfs}. Runs the services listed in {@code --roles}, such as
- * {@code kdc} or {@code namenode1}, in this JVM until the process is stopped. The process that runs
- * the KDC (the Kerberos server) also creates the initial HDFS directories and ZooKeeper nodes. That
- * process reports that it is ready only after these directories and nodes exist.
+ * Main class of the process {@code hdfs} in the sandbox, Nyala's local test cluster. Runs the
+ * services listed in {@code --roles}, such as {@code kdc} or {@code namenode1}, in this JVM until
+ * the process is stopped. The process that runs the KDC (the Kerberos server) also creates the
+ * initial HDFS directories and ZooKeeper nodes. That process reports that it is ready only after
+ * these directories and nodes exist.
  */
 public final class HdfsMain {
   private static final Logger LOG = LoggerFactory.getLogger(HdfsMain.class);

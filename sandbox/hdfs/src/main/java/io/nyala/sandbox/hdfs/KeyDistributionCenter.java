@@ -16,10 +16,10 @@ import org.apache.kerby.kerberos.kerb.server.KdcConfigKey;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
 /**
- * The Kerberos KDC of the sandbox. It is implemented by Apache Kerby, which keeps principals only
- * in memory. The passwords of the principals are therefore stored in a file, so that keys and
- * keytabs stay valid after a restart. That file is readable by its owner only. The KDC supports AES
- * encryption types only.
+ * The Kerberos KDC of the sandbox, Nyala's local test cluster. The KDC is implemented by Apache
+ * Kerby, which keeps principals only in memory. The passwords of the principals are therefore
+ * stored in a file, so that keys and keytabs stay valid after a restart. That file is readable by
+ * its owner only. The KDC supports AES encryption types only.
  */
 final class KeyDistributionCenter implements Daemon {
   private static final String ENCRYPTION_TYPES = "aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96";

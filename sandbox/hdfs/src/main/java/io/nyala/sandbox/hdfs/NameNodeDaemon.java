@@ -11,10 +11,10 @@ import org.apache.hadoop.hdfs.server.namenode.NameNode;
 import org.apache.hadoop.hdfs.server.namenode.ha.BootstrapStandby;
 
 /**
- * Runs Hadoop's NameNode. When the sandbox starts for the first time, NameNode 1 is formatted, and
- * each other NameNode gets a copy of its file system image (fsimage): from the disk if both run on
- * one host, and otherwise with Hadoop's bootstrapStandby. Later starts use the existing
- * directories.
+ * Runs Hadoop's NameNode. When the sandbox (Nyala's local test cluster) starts for the first time,
+ * NameNode 1 is formatted, and each other NameNode gets a copy of its file system image (fsimage):
+ * from the disk if both run on one host, and otherwise with Hadoop's bootstrapStandby. Later starts
+ * use the existing directories.
  */
 final class NameNodeDaemon implements Daemon {
   /**

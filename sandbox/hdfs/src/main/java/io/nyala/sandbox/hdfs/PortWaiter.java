@@ -6,8 +6,8 @@ import java.net.Socket;
 import java.time.Duration;
 
 /**
- * Waits until another service of the sandbox opens its port, which shows that the service is ready.
- * The service may run in another process.
+ * Waits until another service of the sandbox (Nyala's local test cluster) opens its port, which
+ * shows that the service is ready. The service may run in another process.
  */
 final class PortWaiter {
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;

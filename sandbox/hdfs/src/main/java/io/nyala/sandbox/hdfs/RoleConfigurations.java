@@ -5,9 +5,9 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hdfs.HdfsConfiguration;
 
 /**
- * Creates the Hadoop configuration for each HDFS service (role) of the sandbox. All services share
- * the site files on the class path. This class adds the settings that differ between services:
- * directories, ports and identities.
+ * Creates the Hadoop configuration for each HDFS service (role) of the sandbox, Nyala's local test
+ * cluster. All services share the site files on the class path. This class adds the settings that
+ * differ between services: directories, ports and identities.
  */
 final class RoleConfigurations {
   private final SandboxProperties sandboxProperties;

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * Reads {@code sandbox.properties} in the configuration directory. The sandbox's launcher writes
- * this file. It holds those settings of the KDC, ZooKeeper and the HDFS daemons that are not in
- * Hadoop's site files. Keys: {@code realm}, {@code data.dir}, {@code keytab.dir}, {@code
- * port.<role>[.<service>]}, {@code principals} (comma-separated {@code principal=keytab file
- * name}), {@code nameservice}, {@code control.token.file}, {@code datanodes} (the number of
- * DataNodes), {@code hdfs.principal}, {@code zookeeper.principals} (the comma-separated principals
- * of Nyala's services).
+ * Reads {@code sandbox.properties} in the configuration directory. The launcher of the sandbox
+ * (Nyala's local test cluster) writes this file. It holds those settings of the KDC, ZooKeeper and
+ * the HDFS daemons that are not in Hadoop's site files. Keys: {@code realm}, {@code data.dir},
+ * {@code keytab.dir}, {@code port.<role>[.<service>]}, {@code principals} (comma-separated {@code
+ * principal=keytab file name}), {@code nameservice}, {@code control.token.file}, {@code datanodes}
+ * (the number of DataNodes), {@code hdfs.principal}, {@code zookeeper.principals} (the
+ * comma-separated principals of Nyala's services).
  */
 final class SandboxProperties {
   static final String FILE_NAME = "sandbox.properties";
@@ -44,7 +44,7 @@ final class SandboxProperties {
       throw new IllegalArgumentException(
           "Key '"
               + key
-              + "' is missing in "
+              + "' is missing from "
               + directory.resolve(FILE_NAME)
               + ". Start this process with bin/nyala");
     }

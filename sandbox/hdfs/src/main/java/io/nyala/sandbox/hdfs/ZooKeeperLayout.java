@@ -16,9 +16,9 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /**
- * Creates the top nodes of ZooKeeper with their ACLs. Only Nyala's service principals have access
- * to {@code /nyala}. Everybody can read the nodes in which drivers look for coordinators, but only
- * coordinators can change these nodes.
+ * Creates the top-level ZooKeeper nodes with their ACLs. Only Nyala's service principals have
+ * access to {@code /nyala}. Everybody can read the nodes in which drivers look for coordinators,
+ * but only coordinators can change these nodes.
  *
  * <p>By default, everybody may change ZooKeeper's root node and its node for quotas. This class
  * makes them read-only for everybody except the HDFS principal.

@@ -31,8 +31,8 @@ public final class DerbyObjectStore extends ObjectStore {
           + " AND CAST(PARAM_VALUE AS VARCHAR(32672)) = ?";
 
   /**
-   * Makes the calls about scheduled queries run one at a time. The lock is static, because the
-   * metastore creates one store for each thread.
+   * Makes the metastore calls that change scheduled queries run one at a time. The lock is static,
+   * because the metastore creates one store for each thread.
    */
   private static final Object SCHEDULED_QUERY_LOCK = new Object();
 

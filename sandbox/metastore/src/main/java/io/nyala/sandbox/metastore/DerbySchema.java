@@ -49,7 +49,7 @@ final class DerbySchema {
     try (InputStream in = DerbySchema.class.getResourceAsStream(SCRIPT)) {
       if (in == null) {
         throw new IOException(
-            "The script " + SCRIPT + " is missing on the class path. Build Nyala again");
+            "The script " + SCRIPT + " is missing from the class path. Build Nyala again");
       }
       String script = new String(in.readAllBytes(), UTF_8).replaceAll("(?m)^\\s*--.*$", "").strip();
       return script.replaceFirst(";$", "").split(";\\s*\\n");

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies line-oriented files from the local disk to HDFS while the files grow. A copy is always a
  * prefix of its source file, byte for byte. Copying can therefore resume at the byte offset where
- * the copy ends, even after the process or the machine was killed during a write. Thread-safe.
- * Blocks on HDFS.
+ * the copy ends, even after the process or the machine was killed during a write. This class is
+ * thread-safe. A call that copies lines blocks until HDFS has answered.
  */
 final class AppendOnlyFileCopier {
   private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFileCopier.class);
@@ -58,7 +58,8 @@ final class AppendOnlyFileCopier {
 
   /**
    * @param sourceDirectory directory whose files are copied; files may only be appended to
-   * @param targetDirectory directory in HDFS; only the user of this process has access to it
+   * @param targetDirectory directory in HDFS that receives the copies; only the user of this
+   *     process has access to the directory
    * @param targetPathForSourceName returns the path of the copy for the name of a source file,
    *     relative to {@code targetDirectory}. An empty result means that the file is not copied. No
    *     other process may write to the returned path.

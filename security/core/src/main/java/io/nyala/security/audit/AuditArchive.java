@@ -28,10 +28,10 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Reads audit records from files. These are the local files of any process's {@link FileAuditLog},
- * or their copies in HDFS (see {@link HdfsAuditCopier}). Files are read line by line, starting with
- * the newest file. If a file cannot be read, methods throw a {@link NyalaException} with
- * STORAGE_ERROR, whose message is meant for administrators. Thread-safe.
+ * Reads audit records from files. The files are either the local files of any process's {@link
+ * FileAuditLog}, or their copies in HDFS (see {@link HdfsAuditCopier}). Files are read line by
+ * line, starting with the newest file. If a file cannot be read, methods throw a {@link
+ * NyalaException} with STORAGE_ERROR, whose message is meant for administrators. Thread-safe.
  */
 public final class AuditArchive {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -98,7 +98,7 @@ public final class AuditArchive {
     return true;
   }
 
-  /** The sort key of a record. */
+  /** Orders audit records by time, and records with the same time by id. */
   private record SortKey(Instant time, String id) implements Comparable<SortKey> {
     static SortKey of(JsonNode entry) {
       return new SortKey(Instant.parse(entry.path("time").asText()), entry.path("id").asText());

@@ -102,7 +102,7 @@ record AuditEventFormat(String service, String host, StatementRecording statemen
     return TIME_FORMAT.format(Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC));
   }
 
-  /** Returns the time of an event; the epoch if the event has none. */
+  /** Returns the time of an event, or the start of the epoch if the event has no time field. */
   static Instant timeOf(JsonNode event) {
     String time = event.path("evtTime").asText();
     return time.isEmpty()
@@ -112,8 +112,9 @@ record AuditEventFormat(String service, String host, StatementRecording statemen
 
   /**
    * Converts a stored audit event to a search result. The policy admin (the server that stores
-   * policies) returns these results from the audit search of its REST interface. The stored event
-   * has Ranger's field names. The result has field names like those of {@link AuditRecord}.
+   * policies) returns such results when a client searches the audit log through the REST interface.
+   * The stored event has Ranger's field names. The result has field names like those of {@link
+   * AuditRecord}.
    */
   static ObjectNode toSearchResult(JsonNode event) {
     ObjectNode entry = JsonNodeFactory.instance.objectNode();

@@ -1,6 +1,6 @@
 package io.nyala.security.audit;
 
-/** Records decisions about access. Thread-safe. */
+/** Records each decision to allow or deny an access. Implementations are thread-safe. */
 @FunctionalInterface
 public interface AuditLog {
   /**

@@ -3,7 +3,8 @@ package io.nyala.security.audit;
 import java.util.List;
 
 /**
- * One recorded decision: who requested which access, and the outcome.
+ * Describes one access decision in the audit log: who requested which access, and whether the
+ * access was allowed.
  *
  * @param timeMillis epoch milliseconds
  * @param restrictions row filter and masks that were applied
@@ -43,7 +44,8 @@ public record AuditRecord(
    * @param action Ranger's name of the access type
    * @param resource path of the object
    * @param resourceType Ranger's name of the kind of object, such as {@code @table}
-   * @param columns the columns if the decision covers columns of one table, otherwise empty
+   * @param columns the requested columns if the decision concerns columns of one table, otherwise
+   *     empty
    */
   public record Access(String action, String resource, String resourceType, List<String> columns) {
     public Access {
@@ -52,8 +54,8 @@ public record AuditRecord(
   }
 
   /**
-   * The result of an access decision. It also identifies the deciding policy and the versions of
-   * policies and roles.
+   * The result of an access decision. The outcome also identifies the deciding policy and the
+   * versions of policies and roles.
    *
    * @param policyId id of the policy that allowed or denied the access; -1 if no policy matched
    * @param policyVersion version of the policies; -1 if no policies were evaluated

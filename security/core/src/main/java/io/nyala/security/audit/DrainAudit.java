@@ -24,7 +24,8 @@ public final class DrainAudit implements DrainSocket.Audit {
 
   @Override
   public void record(String account, boolean isAllowed) {
-    audit.record(createRecord(account, isAllowed, "nyala drain by an account of the host"));
+    audit.record(
+        createRecord(account, isAllowed, "nyala drain, run by a local account on the host"));
   }
 
   /**

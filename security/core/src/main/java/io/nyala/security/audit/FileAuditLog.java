@@ -89,8 +89,8 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * An element of the queue. It holds either an audit record or a latch. A flushing caller waits on
-   * the latch until all earlier records are written.
+   * An element of the queue. An element holds either an audit record or a latch. A flushing caller
+   * waits on the latch until all earlier records are written.
    */
   private record QueueItem(@Nullable AuditRecord entry, @Nullable CountDownLatch flushLatch) {}
 
@@ -182,7 +182,7 @@ public final class FileAuditLog implements AuditLog, AutoCloseable {
         : Optional.empty();
   }
 
-  /** Returns the directory of the files. */
+  /** Returns the local directory that holds the audit files. */
   public Path directory() {
     return directory;
   }

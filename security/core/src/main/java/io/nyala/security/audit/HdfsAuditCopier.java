@@ -33,8 +33,8 @@ public final class HdfsAuditCopier implements AutoCloseable {
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * Time limit for the copy run at shutdown. It is short because the whole process must stop within
-   * ten seconds.
+   * Time limit for the copy run at shutdown. The limit is short because the whole process must stop
+   * within ten seconds.
    */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -84,7 +84,7 @@ public final class HdfsAuditCopier implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       // Logs only the first line, because Hadoop appends remote stack traces to its messages.
       LOG.warn(
-          "Audit files cannot be copied to {} now. Trying again later: {}",
+          "Audit files cannot be copied to {} at the moment. Trying again later: {}",
           hdfsDirectory,
           String.valueOf(e.getMessage()).split("\n", 2)[0]);
     }
@@ -95,7 +95,7 @@ public final class HdfsAuditCopier implements AutoCloseable {
   }
 
   /**
-   * Copies everything that this process has recorded, and then returns the days for which HDFS
+   * Copies all audit records of this process to HDFS, and then returns the days for which HDFS
    * holds audit files.
    */
   public List<String> flushAndListDays() throws IOException {

@@ -122,8 +122,8 @@ final class RotatingFile implements AutoCloseable {
   }
 
   /**
-   * Creates a file. Returns null if it exists, which happens if two files are started within a
-   * millisecond.
+   * Creates a file. Returns null if the file already exists, which happens if two files are started
+   * within a millisecond.
    */
   private static @Nullable FileChannel createIfAbsent(Path file) throws IOException {
     try {

@@ -71,7 +71,10 @@ public enum StatementRecording {
     return found < 0 ? statement.length() : found + end.length();
   }
 
-  /** Returns the position after the closing quote; the end of the text if there is none. */
+  /**
+   * Returns the position after the closing quote, or the end of the text if the quote is never
+   * closed.
+   */
   private static int skipQuoted(String statement, int from) {
     char quote = statement.charAt(from);
     for (int i = from + 1; i < statement.length(); i++) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Implements HTTP {@code Basic} authentication by checking the user name and password against an
- * LDAP directory. Must only be used on TLS connections.
+ * LDAP directory. This scheme must be used only on TLS connections.
  */
 public final class BasicScheme implements HttpScheme {
   private final LdapDirectory directory;

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements HTTP {@code Bearer} authentication with JSON Web Tokens (JWT). A token must be signed
  * with RS256 or ES256 by one of the configured keys ({@code nyala.jwt.jwks}). The token must also
- * be issued for this service and must not be expired. Must only be used on TLS connections.
+ * be issued for this service and must not be expired. This scheme must be used only on TLS
+ * connections.
  */
 public final class BearerScheme implements HttpScheme {
   private static final Set<JWSAlgorithm> ACCEPTED_ALGORITHMS =
@@ -83,13 +84,14 @@ public final class BearerScheme implements HttpScheme {
       throw invalidConfigurationError(
           JwtConfigKeys.JWKS_LOCATION.name()
               + " is empty, but logins by JSON Web Token are enabled."
-              + " Set it to the location of the token issuer's public keys: an https URL or a file.");
+              + " Set it to the location of the token issuer's public keys: an https URL or a"
+              + " file.");
     }
     if (configuration.get(JwtConfigKeys.AUDIENCE).isEmpty()) {
       throw invalidConfigurationError(
           JwtConfigKeys.AUDIENCE.name()
-              + " is empty, so tokens for other services would be accepted. Set it to the value"
-              + " that tokens for this service have in their audience claim (aud).");
+              + " is empty, so tokens for other services would be accepted. Set it to the"
+              + " audience claim (aud) of the tokens for this service.");
     }
     return new BearerScheme(configuration, clock);
   }

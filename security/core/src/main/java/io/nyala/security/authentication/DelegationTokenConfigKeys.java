@@ -3,7 +3,10 @@ package io.nyala.security.authentication;
 import io.nyala.spi.config.ConfigKey;
 import java.util.List;
 
-/** Configuration keys of delegation tokens. */
+/**
+ * Declares the configuration keys for delegation tokens, with which a job logs in on behalf of the
+ * user who obtained the token.
+ */
 public final class DelegationTokenConfigKeys {
   private static final long MILLIS_PER_DAY = 24L * 3_600_000;
 

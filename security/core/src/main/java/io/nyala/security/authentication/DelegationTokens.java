@@ -70,7 +70,7 @@ public final class DelegationTokens {
    *     else
    * @param lifetime maximum age of a token; renewals cannot extend its validity beyond this age
    * @param renewalPeriod time for which a token is valid after its issue and after each renewal
-   * @param maxTokensPerOwner maximum number of valid tokens per owner
+   * @param maxTokensPerOwner maximum number of stored tokens per owner
    */
   public DelegationTokens(
       SecretKey macKey,
@@ -157,7 +157,7 @@ public final class DelegationTokens {
    * Cancels a token.
    *
    * @throws NyalaException ACCESS_DENIED unless the caller is the owner or the renewer;
-   *     AUTHENTICATION_FAILED if the token is not valid any longer
+   *     AUTHENTICATION_FAILED if the token is not valid
    */
   public void cancel(String token, UserIdentity caller) {
     byte[] bytes = verifiedIdentifier(token);
@@ -243,7 +243,7 @@ public final class DelegationTokens {
     return new NyalaException(
         ErrorCode.AUTHENTICATION_FAILED,
         "The delegation token has expired, was cancelled, or belongs to another service."
-            + " Request a new one.");
+            + " Request a new token.");
   }
 
   private static String tokenId(TokenIdentifier identifier, byte[] bytes) {

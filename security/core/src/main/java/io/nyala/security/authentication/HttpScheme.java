@@ -36,8 +36,9 @@ public interface HttpScheme {
   /**
    * The result of a successful login.
    *
-   * @param reply the server's answer for mutual authentication, if the scheme supports that. The
-   *     answer is sent after the scheme's name in the response header {@code WWW-Authenticate}
+   * @param reply the server's answer for mutual authentication, if the scheme supports mutual
+   *     authentication. The answer is sent after the scheme's name in the response header {@code
+   *     WWW-Authenticate}
    * @param expiresAt when the credentials, and every session based on them, expire
    */
   record Accepted(AuthenticatedName authenticatedName, Optional<String> reply, Instant expiresAt) {

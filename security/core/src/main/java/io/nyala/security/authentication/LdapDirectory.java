@@ -91,7 +91,7 @@ public final class LdapDirectory {
   }
 
   /**
-   * Checks a password and returns the user's name as the directory spells it.
+   * Checks a password and returns the user name exactly as it is stored in the directory.
    *
    * @throws HttpScheme.RefusedException if the password is wrong, the user does not exist, the user
    *     is in none of the required groups, or no server answers; the message is for the log only

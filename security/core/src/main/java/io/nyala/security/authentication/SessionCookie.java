@@ -36,8 +36,8 @@ public final class SessionCookie {
   /**
    * Issues a cookie that is valid only for requests from {@code address}.
    *
-   * @param credentialsExpiry when the credentials of the login expire; the cookie expires no later
-   *     than that
+   * @param credentialsExpiry when the credentials of the login expire; the cookie expires at that
+   *     time at the latest
    */
   public String issue(AuthenticatedName name, String address, Instant credentialsExpiry) {
     return issue(address + " " + name.encode(), credentialsExpiry);

@@ -9,8 +9,8 @@ import org.apache.hadoop.security.token.delegation.AbstractDelegationTokenIdenti
 
 /**
  * The identifier of a delegation token in Hadoop's format. The identifier names the owner, the
- * renewer and the user who obtained the token. It also contains the time of issue and the time
- * after which the token cannot be renewed.
+ * renewer and the user who obtained the token. The identifier also contains the time of issue and
+ * the time after which the token cannot be renewed.
  */
 final class TokenIdentifier extends AbstractDelegationTokenIdentifier {
   /** The token kind by which Hive's JDBC drivers recognize a delegation token. */

@@ -9,7 +9,7 @@ package io.nyala.security.identity;
  * @param realUser the user who obtained the token
  */
 public record DelegationTokenUsers(String user, String realUser) {
-  // Separates the two names in the text form. It is unambiguous, because names have no spaces.
+  // Separates the two names in the text form. User names have no spaces, so this is unambiguous.
   private static final String VIA = " via ";
 
   public static DelegationTokenUsers parse(String text) {

@@ -3,8 +3,9 @@ package io.nyala.security.kerberos;
 import java.util.Set;
 
 /**
- * Looks up the groups of users in a source that is configured on the server. Never relies on groups
- * that a client reports. Thread-safe. May send requests to a directory service.
+ * Looks up the groups of users in a source that is configured on the server. Groups that a client
+ * reports are never trusted. Implementations are thread-safe and may send requests to a directory
+ * service.
  */
 @FunctionalInterface
 public interface GroupProvider {

@@ -65,8 +65,8 @@ public final class KerberosLogin implements Supplier<Subject>, AutoCloseable {
   }
 
   /**
-   * Creates a login that can only accept connections. It sends no request to the KDC and never
-   * expires.
+   * Creates a login that can only accept connections. Such a login sends no request to the KDC and
+   * never expires.
    */
   public static KerberosLogin acceptor(String principal, Path keytab) {
     return new KerberosLogin(resolveHostPlaceholder(principal), requireReadable(keytab), false);

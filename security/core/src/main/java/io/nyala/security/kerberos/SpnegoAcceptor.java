@@ -45,8 +45,8 @@ public final class SpnegoAcceptor {
    * Creates an acceptor for a service principal that also accepts SASL logins. An attacker could
    * intercept the first token of a SASL handshake and replay it over HTTP, where one token is
    * enough to log in. To prevent this replay, the acceptor refuses tokens that request mutual
-   * authentication. SASL tokens request it, whereas the tokens that Hive's driver sends over HTTP
-   * do not.
+   * authentication. SASL tokens request mutual authentication, whereas the tokens that Hive's
+   * driver sends over HTTP do not.
    */
   public static SpnegoAcceptor forSaslPrincipal(KerberosLogin login) {
     return new SpnegoAcceptor(login, true);
@@ -91,7 +91,8 @@ public final class SpnegoAcceptor {
             GSSException.UNAUTHORIZED,
             0,
             "The token is refused because it requests mutual authentication, which is not allowed"
-                + " over HTTP for this service principal. Request a ticket for HTTP/<host> instead");
+                + " over HTTP for this service principal. Request a ticket for HTTP/<host>"
+                + " instead");
       }
       return new Accepted(
           context.getSrcName().toString(),

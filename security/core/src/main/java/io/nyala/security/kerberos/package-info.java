@@ -1,6 +1,6 @@
 /**
- * Kerberos logins of the process, and the mapping of a client's principal to a user with groups,
- * including impersonation. Network protocols and access policies do not belong here. Read {@link
+ * Logs the process in to Kerberos, maps a client's principal to a user with groups, and checks
+ * impersonation. Network protocols and access policies do not belong here. Read {@link
  * io.nyala.security.kerberos.KerberosLogin} first.
  */
 @NullMarked

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 final class AnyAccessCheck {
   /**
    * A Unicode private-use character that replaces the wildcards when a sample name is built from a
-   * pattern. No policy contains this character, so only wildcards match it.
+   * pattern. No policy contains this character, so only the wildcards of a policy can match the
+   * character.
    */
   private static final String WILDCARD_SUBSTITUTE = "\uE000";
 

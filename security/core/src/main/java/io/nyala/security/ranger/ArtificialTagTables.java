@@ -24,9 +24,9 @@ import org.apache.ranger.plugin.util.ServiceTags;
  *
  * <p>The engine accepts only requests about objects, such as tables, and not about tags. The engine
  * looks up an object's tags in Ranger's tag store. This class therefore adds one artificial table
- * per tag to that store, and gives the table only that tag. It does so for each tag that appears in
- * a policy or in the store. A question about the tag becomes a request about that table. The tables
- * belong to the database {@code /tag}, a name that no real database can have.
+ * per tag to that store, and gives the table only that tag. Every tag that appears in a policy or
+ * in the store gets such a table. A question about the tag becomes a request about that table. The
+ * tables belong to the database {@code /tag}, a name that no real database can have.
  *
  * @param tagPolicyIds ids of the tag-based policies
  * @param tagNames tags that have an artificial table
@@ -107,8 +107,8 @@ record ArtificialTagTables(
   }
 
   /**
-   * Returns a column of the tag's artificial table. Requests to Ranger's engine use it in place of
-   * a real column that has the tag.
+   * Returns a column of the tag's artificial table. Requests to Ranger's engine use this column in
+   * place of a real column that has the tag.
    */
   static ColumnObject columnWithTag(String tag, String column) {
     return new ColumnObject(DATABASE, tag, column);

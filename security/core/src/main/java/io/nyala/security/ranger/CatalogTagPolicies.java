@@ -32,8 +32,8 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
   private static final long UNKNOWN_POLICY_ID = -1;
 
   /**
-   * Checks whether a policy on one of the tags denies the request. If so, records the denial in the
-   * audit log and throws.
+   * Checks whether a policy on one of the tags denies the request. If a policy does, this method
+   * records the denial in the audit log and throws the access-denied error.
    */
   @Override
   public void require(AccessContext context, AccessRequest request, Set<String> tags) {
@@ -149,7 +149,8 @@ record CatalogTagPolicies(ActivePolicies policies, AuditLog audit, InstantSource
       return engine.evaluateMask(context.identity(), artificialColumn);
     } catch (RuntimeException | LinkageError e) {
       log.error(
-          "The masking policies for the tag {} cannot be evaluated, so the tagged column is shown as NULL",
+          "The masking policies for the tag {} cannot be evaluated, so the tagged column is shown"
+              + " as NULL",
           artificialColumn.table(),
           e);
       return null;

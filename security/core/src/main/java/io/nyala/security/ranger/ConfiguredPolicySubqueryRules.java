@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides which tables a subquery inside a row filter or mask may read. The list of tables comes
- * from the site configuration. See {@link PolicySubqueryRules}.
+ * Decides which tables a subquery inside a row filter or mask may read. The list of readable tables
+ * comes from the setting {@code nyala.policy.lookup.tables}. See {@link PolicySubqueryRules}.
  *
  * @param readableTables tables that all row filters and masks may read: {@code database.table} or
  *     {@code database.*}

@@ -19,7 +19,7 @@ import java.util.function.ToIntFunction;
  * Thread-safe.
  */
 final class DecisionCache {
-  /** Maximum number of cached decisions. Each takes about 100 bytes. */
+  /** Maximum number of cached decisions. Each decision takes about 100 bytes. */
   static final int MAX_DECISIONS = 500_000;
 
   /**

@@ -18,9 +18,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs access decisions on the coordinator and verifies them on executors. The signature is an
- * HMAC-SHA256 over all fields of a decision. In the signed bytes, each string and list is preceded
- * by its length, so that different decisions never have the same encoding. Thread-safe.
+ * Signs access decisions on the coordinator and verifies them on executors. An access decision
+ * records that a user is authorized to read a table in one query. The signature is an HMAC-SHA256
+ * over all fields of a decision. In the signed bytes, each string and list is preceded by its
+ * length, so that different decisions never have the same encoding. Thread-safe.
  */
 public final class DecisionSigner implements DecisionVerifier {
   private static final String ALGORITHM = "HmacSHA256";
@@ -50,8 +51,8 @@ public final class DecisionSigner implements DecisionVerifier {
   /**
    * Returns a signed copy of the decision. The caller computed the decision's expiry time from this
    * host's system clock. If that clock has jumped back, the expiry time is too early, and executors
-   * would consider the decision expired. This method therefore adds the length of the jump, rounded
-   * down to whole hours.
+   * would consider the decision expired. This method therefore extends the expiry time by the
+   * length of the jump, rounded down to whole hours.
    */
   public AccessDecision sign(AccessDecision unsigned) {
     long lostHours = TimeUnit.MILLISECONDS.toHours(steadyClock.millis() - systemClock.millis());

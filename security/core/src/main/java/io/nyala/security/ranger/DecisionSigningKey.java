@@ -13,8 +13,8 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /**
- * The 256-bit key with which coordinators sign access decisions and executors verify them. The key
- * never appears in a log or message.
+ * Holds the 256-bit key with which coordinators sign access decisions (the records of authorization
+ * checks) and executors verify these decisions. The key never appears in a log or message.
  */
 public final class DecisionSigningKey {
   private final byte[] bytes;

@@ -15,8 +15,8 @@ final class MaskExpression {
   private MaskExpression() {}
 
   /**
-   * Returns the expression; empty if the column is not masked. If the mask has no type or no
-   * expression, the column is replaced by NULL.
+   * Returns the expression that replaces the column, or empty if the column is not masked. If the
+   * mask has no type or no expression, the column is replaced by NULL.
    */
   static Optional<String> of(RangerAccessResult result, String column) {
     if (!result.isMaskEnabled()) {

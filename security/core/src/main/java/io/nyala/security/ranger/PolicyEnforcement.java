@@ -57,7 +57,7 @@ public final class PolicyEnforcement implements AutoCloseable {
   }
 
   /**
-   * Starts downloading policies on a thread of its own and returns immediately. All access is
+   * Starts downloading policies on a background thread and returns immediately. All access is
    * denied until policies are available.
    *
    * @param login the process's login; its principal must be allowed to download policies
@@ -130,7 +130,10 @@ public final class PolicyEnforcement implements AutoCloseable {
     return accessControl;
   }
 
-  /** Returns the store of privileges and roles. Statements such as GRANT and SHOW GRANT use it. */
+  /**
+   * Returns the store of privileges and roles. Statements such as GRANT and SHOW GRANT use this
+   * store.
+   */
   public PrivilegeStore privilegeStore() {
     return privilegeStore;
   }
@@ -144,10 +147,10 @@ public final class PolicyEnforcement implements AutoCloseable {
   }
 
   /**
-   * Returns the policy information for a coordinator's status page. It consists of the policy
-   * version and the ids of policies that cannot be evaluated completely. Such policies fail closed:
-   * a grant that cannot be evaluated never applies, and a restriction that cannot be evaluated
-   * always applies.
+   * Returns the policy information for a coordinator's status page. The information consists of the
+   * policy version and the ids of policies that cannot be evaluated completely. Such policies fail
+   * closed: a grant that cannot be evaluated never applies, and a restriction that cannot be
+   * evaluated always applies.
    */
   public Map<String, Object> status() {
     List<Long> unevaluableIds =
@@ -182,10 +185,10 @@ public final class PolicyEnforcement implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes when policies are available. It completes after the first
-   * successful request to the policy admin. If that request fails, the future completes anyway,
-   * provided that the policies cached on disk are recent enough. Their age is the time since the
-   * policy admin last confirmed that they were current. The setting {@code
+   * Returns a future that completes when policies are available. The future completes after the
+   * first successful request to the policy admin. If a request fails, the future completes anyway,
+   * provided that the policies cached on disk are recent enough. The age of the cached policies is
+   * the time since the policy admin last confirmed that they were current. The setting {@code
    * nyala.policy.max.staleness} limits this age.
    */
   public CompletableFuture<Void> ready() {

@@ -46,15 +46,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates one version of the policies, roles and tags (a {@link PolicySet}) with Ranger's engine.
- * Immutable, so that the row filter and the masks of a table always come from the same version.
- * Thread-safe.
+ * An instance is immutable, so that the row filter and the masks of a table always come from the
+ * same version. Thread-safe.
  */
 final class PolicyEngine {
   private static final String SERVICE_TYPE = "hive";
 
   /**
-   * A dummy role name that no real role can have. It is passed to Ranger if the user has no active
-   * role, because Ranger would interpret an empty set as all of the user's roles.
+   * A dummy role name that no real role can have. This name is passed to Ranger if the user has no
+   * active role, because Ranger would interpret an empty set as all of the user's roles.
    */
   private static final String NO_ROLE = " ";
 
@@ -271,8 +271,8 @@ final class PolicyEngine {
   }
 
   /**
-   * Returns the artificial tables that stand in for tags in requests to Ranger's engine; empty if
-   * there are no tag-based policies.
+   * Returns the artificial tables, one per tag, that represent the tags in requests to Ranger's
+   * engine, which accepts no requests about tags; empty if there are no tag-based policies.
    */
   Optional<ArtificialTagTables> tagTables() {
     return tagTables;
@@ -289,7 +289,7 @@ final class PolicyEngine {
             storedTags);
   }
 
-  /** Returns the last editor of a policy; empty if the editor is not known. */
+  /** Returns the name of the user who last edited a policy; empty if the editor is not known. */
   Optional<String> lastEditorOf(long policyId) {
     return Optional.ofNullable(lastEditorsByPolicyId.get(policyId));
   }

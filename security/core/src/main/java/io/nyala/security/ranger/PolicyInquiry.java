@@ -63,8 +63,8 @@ public final class PolicyInquiry implements AutoCloseable {
    * @param policySet the policies; they are modified, so the caller must not use them afterwards
    * @param accessTime the assumed time of the access, for policies that are valid only in certain
    *     periods
-   * @throws IllegalArgumentException if these policies cannot be enforced; coordinators would deny
-   *     all access under them
+   * @throws IllegalArgumentException if the policies cannot be enforced; with such policies,
+   *     coordinators would deny all access
    */
   public static PolicyInquiry of(PolicySet policySet, Instant accessTime) {
     // Ranger's engine can decide only for a user, not for a role. An artificial user is therefore
@@ -155,8 +155,8 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns an access control that enforces these policies. The access control signs its decisions
-   * with a dummy key, so executors would reject these decisions.
+   * Returns an access control that enforces the policies of this instance. The access control signs
+   * its decisions with a dummy key, so executors would reject these decisions.
    *
    * @param audit receives the audit records that a real access would produce
    * @param subqueryRules determines which tables row filters and masks may read
@@ -277,8 +277,8 @@ public final class PolicyInquiry implements AutoCloseable {
   }
 
   /**
-   * Returns an identity that represents a grantee. For a group or role, this is an artificial user
-   * who has only that group or role.
+   * Returns an identity that represents a grantee. For a group or role, the identity is that of an
+   * artificial user who has only that group or role.
    */
   private static UserIdentity createIdentity(
       Grantee grantee, Function<String, Set<String>> groups) {

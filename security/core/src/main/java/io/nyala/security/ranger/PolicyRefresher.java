@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the policies in force up to date. First loads the policies from a cache file on the local
- * disk. Then polls the policy admin (the server that stores policies) on a thread of its own.
+ * Keeps the policies in force up to date. This class first loads the policies from a cache file on
+ * the local disk. A background thread then polls the policy admin (the server that stores
+ * policies).
  *
  * <p>A successful poll counts as a confirmation that the policies are current. After a failed poll
  * the policies stay in force until {@code maxStaleness} has passed since the last confirmation. The
@@ -70,8 +71,8 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
   /**
    * Returns a future that completes when policies are available. The future completes after the
    * first successful poll. If a poll fails, the future completes anyway, provided that the policies
-   * from the cache file are recent enough. They are recent enough if the policy admin confirmed
-   * them no longer than {@code maxStaleness} ago.
+   * from the cache file are recent enough. The cached policies are recent enough if the policy
+   * admin confirmed them at most {@code maxStaleness} ago.
    */
   CompletableFuture<Void> ready() {
     return ready;
@@ -98,7 +99,7 @@ final class PolicyRefresher implements ActivePolicies, AutoCloseable {
       lastConfirmationMillis = Math.min(cacheFile.lastConfirmationMillis(), clock.millis());
       log.info(
           "Policies of version {} were read from the cache file and are in force. The policy"
-              + " admin last confirmed at {} that they are current",
+              + " admin last confirmed them as current at {}",
           cached.policyVersion(),
           Instant.ofEpochMilli(lastConfirmationMillis));
     } catch (RuntimeException e) {

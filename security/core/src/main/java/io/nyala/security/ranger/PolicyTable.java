@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the policies in force as rows of a table, with one row per policy item. An item is one rule
- * of a policy: it allows, denies, masks or filters for a list of users, groups and roles.
+ * of a policy. For a list of users, groups and roles, an item allows access, denies access, masks a
+ * column or filters rows.
  */
 public final class PolicyTable {
   public static final List<Column> COLUMNS =
@@ -48,7 +49,8 @@ public final class PolicyTable {
           column(
               "effect",
               "string",
-              "kind of the policy item: allow, deny, allow exception, deny exception, mask or filter"),
+              "kind of the policy item: allow, deny, allow exception, deny exception, mask or"
+                  + " filter"),
           column("users", "array<string>", "users to whom the item applies"),
           column("groups", "array<string>", "groups to which the item applies"),
           column("roles", "array<string>", "roles to which the item applies"),

@@ -60,8 +60,8 @@ public final class PrivilegeStore {
    * Creates a role.
    *
    * @throws NyalaException ACCESS_DENIED if the user may not create roles; DDL_FAILED if the role
-   *     exists; POLICY_UNAVAILABLE if the policy admin cannot be reached. Every method that calls
-   *     the policy admin can throw POLICY_UNAVAILABLE.
+   *     exists; POLICY_UNAVAILABLE if the policy admin cannot be reached. The other methods that
+   *     call the policy admin can also throw POLICY_UNAVAILABLE.
    */
   public void createRole(UserIdentity actingUser, String role) {
     RangerRole created = new RangerRole();

@@ -76,7 +76,9 @@ public final class RangerAccessControl implements AccessControl {
     this.clock = clock;
   }
 
-  /** Records the decision about each request in the audit log, and throws if any is denied. */
+  /**
+   * Records the decision about each request in the audit log, and throws if any request is denied.
+   */
   @Override
   public void require(AccessContext context, Collection<AccessRequest> requests) {
     Optional<PolicyEngine> engine = policies.current();
@@ -286,8 +288,8 @@ public final class RangerAccessControl implements AccessControl {
   }
 
   /**
-   * Returns why policies cannot be evaluated for this identity, whatever the request; null if they
-   * can be evaluated.
+   * Returns the reason why the policies cannot be evaluated for any request of this user, or null
+   * if the policies can be evaluated.
    */
   private static @Nullable String whyPoliciesCannotBeEvaluated(
       PolicyEngine engine, UserIdentity identity) {

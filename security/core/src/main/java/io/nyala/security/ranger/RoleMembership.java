@@ -1,7 +1,7 @@
 package io.nyala.security.ranger;
 
 /**
- * A member of a role.
+ * Records that a user, a group or another role is a member of a role.
  *
  * @param adminOption whether the member may grant the role
  */

@@ -5,8 +5,8 @@ import io.nyala.spi.security.UserIdentity;
 
 /**
  * Compiles statements under draft policies or an earlier version of the policies. The result shows
- * whether the statements would be allowed and which filters and masks would apply. Never runs a
- * statement. Thread-safe.
+ * whether the statements would be allowed and which filters and masks would apply. Implementations
+ * never run a statement and are thread-safe.
  */
 @FunctionalInterface
 public interface StatementCompiler {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A request that the policy admin (the server that stores policies) sends to a coordinator. It asks
- * whether SQL statements would be allowed under draft policies or an earlier version of the
- * policies. The policy admin needs a coordinator for this, because only coordinators have the
- * definitions of tables and views. Sent as JSON.
+ * A request that the policy admin (the server that stores policies) sends to a coordinator. The
+ * request asks whether SQL statements would be allowed under draft policies or an earlier version
+ * of the policies. The policy admin cannot answer this question itself, because only coordinators
+ * have the definitions of tables and views. The request is sent as JSON.
  *
  * @param id identifies this request, so that the answers can be matched to it
  * @param policies the policy sets to test; each statement is evaluated under each set

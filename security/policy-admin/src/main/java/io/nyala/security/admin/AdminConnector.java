@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the Jetty connector for the REST interface of the policy admin, Nyala's policy server.
- * The connector uses TLS 1.2 or 1.3 with a key store. Unencrypted HTTP is possible only if the
- * configuration allows it.
+ * The connector uses TLS 1.2 or 1.3 with a key store. Without a key store, the connector uses
+ * unencrypted HTTP, provided that the configuration allows unencrypted connections.
  */
 final class AdminConnector {
   private static final Logger log = LoggerFactory.getLogger(AdminConnector.class);

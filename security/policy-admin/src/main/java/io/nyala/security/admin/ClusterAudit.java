@@ -24,8 +24,8 @@ import org.apache.hadoop.fs.Path;
  * policy server. If the coordinators' logs are in HDFS, the policy admin copies its own log there
  * too. The copied records appear in the table {@code sys.audit}.
  *
- * <p>The copies also preserve old records. Only a limited number of local log files is kept.
- * Without the copies, an attacker could flood the log to get old records deleted.
+ * <p>The copies also preserve old records. Only a limited number of local log files is kept, so
+ * without the copies an attacker could flood the log to get old records deleted.
  */
 final class ClusterAudit implements AutoCloseable {
   /**

@@ -19,8 +19,8 @@ import org.apache.ranger.plugin.model.RangerServiceDef;
 import org.apache.ranger.plugin.store.ServicePredicateUtil;
 
 /**
- * REST interface of Ranger's service definitions, which describe the resources and access types of
- * a service type such as Hive.
+ * Provides the REST interface for Ranger's service definitions, which describe the resources and
+ * access types of a service type such as Hive.
  */
 @Path("/service/public/v2/api/servicedef")
 @Produces(MediaType.APPLICATION_JSON)

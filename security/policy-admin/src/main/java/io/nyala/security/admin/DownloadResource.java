@@ -38,8 +38,8 @@ public final class DownloadResource {
 
   /**
    * The queue of administrators' requests to evaluate SQL statements, which only a coordinator can
-   * do. When a coordinator downloads policies, a response header tells it that requests are
-   * waiting.
+   * do. When a coordinator downloads policies, a response header tells the coordinator that
+   * requests are waiting.
    */
   private final PendingEvaluations pendingEvaluations;
 
@@ -116,7 +116,7 @@ public final class DownloadResource {
             .filter(userStore -> userStore.getUserStoreVersion() != lastKnownVersion));
   }
 
-  /** Returns the plugins that have downloaded recently. */
+  /** Returns the plugins that have recently asked for policies. */
   List<RangerPluginInfo> recentPlugins() {
     return new ArrayList<>(lastDownloadByPlugin.values());
   }

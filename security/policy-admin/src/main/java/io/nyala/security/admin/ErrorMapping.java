@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Converts exceptions to error responses in Ranger's format. If an external system such as a file
  * system fails, the response has status 503 and names that system. Unexpected errors are logged,
- * and the response gives no details.
+ * and their response has status 500 without details.
  */
 @Provider
 final class ErrorMapping implements ExceptionMapper<Throwable> {

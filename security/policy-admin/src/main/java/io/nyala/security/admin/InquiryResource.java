@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * REST interface for three analyses of policies that Ranger does not offer. Only administrators may
- * use it. The analyses answer these questions:
+ * use this interface. The analyses answer these questions:
  *
  * <ul>
  *   <li>Which access decisions would be different under a draft (a set of unsaved policy changes)?
@@ -61,8 +61,8 @@ public final class InquiryResource {
   private static final int MAX_STATEMENTS = 100;
 
   /**
-   * A draft can be tested against the access checks recorded in the audit log. This is the maximum
-   * number of distinct checks in such a test. Evaluating this many takes a few seconds.
+   * The maximum number of distinct access checks from the audit log against which one request tests
+   * a draft. Evaluating this many checks takes a few seconds.
    */
   private static final int MAX_AUDITED_CHECKS = 100_000;
 
@@ -89,8 +89,8 @@ public final class InquiryResource {
   }
 
   /**
-   * An access check to evaluate for a user. It contains either an access type and a resource, or a
-   * SQL statement.
+   * An access check to evaluate for a user. A question contains either an access type and a
+   * resource, or a SQL statement.
    *
    * @param groups the groups to assume for the user; null to look up the user's actual groups
    * @param clientAddress the IP address to assume for the client; null for the loopback address
@@ -121,7 +121,7 @@ public final class InquiryResource {
    *
    * @param questions the access checks
    * @param drafts policies of the draft; each replaces the policy with the same id or name, or is
-   *     added if there is none
+   *     added if no such policy exists
    * @param deleted ids of policies that the draft deletes
    * @param auditDays if positive, the access checks in the audit log of this many past days are
    *     evaluated too
@@ -253,7 +253,8 @@ public final class InquiryResource {
   private static String requireUser(@Nullable String user) {
     if (user == null || user.isBlank()) {
       throw PolicyAdminException.invalid(
-          "A question is incomplete. Each question needs the field 'user', and either the field 'sql' or both 'access' and 'resource'");
+          "A question is incomplete. Each question needs the field 'user', and either the field"
+              + " 'sql' or both 'access' and 'resource'");
     }
     return user;
   }
@@ -315,7 +316,8 @@ public final class InquiryResource {
   private static SecurableObject parseSecurableObject(@Nullable Map<String, String> resource) {
     if (resource == null) {
       throw PolicyAdminException.invalid(
-          "A question is incomplete. Each question needs the field 'user', and either the field 'sql' or both 'access' and 'resource'");
+          "A question is incomplete. Each question needs the field 'user', and either the field"
+              + " 'sql' or both 'access' and 'resource'");
     }
     try {
       return PolicyInquiry.toSecurableObject(resource);
@@ -328,7 +330,8 @@ public final class InquiryResource {
    * The access that one user, group or role had at a past time, as returned by {@link
    * #accessAtTime}.
    *
-   * @param holder the user, group or role, and whether it was granted or denied the access
+   * @param holder the user, group or role, and whether the access was granted or denied to this
+   *     grantee
    * @param policy the deciding policy as it was at that time
    */
   record PastAccess(GranteeAccess holder, @Nullable RangerPolicy policy) {}

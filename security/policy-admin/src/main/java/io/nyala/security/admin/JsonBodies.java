@@ -40,7 +40,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes JSON bodies with Jackson. Two kinds of input are refused:
+ * Reads and writes the JSON bodies of REST requests and responses with Jackson. Two kinds of input
+ * are refused:
  *
  * <ul>
  *   <li>Unknown fields. Ranger's model would ignore them, so a misspelt {@code denyPolicyItems}

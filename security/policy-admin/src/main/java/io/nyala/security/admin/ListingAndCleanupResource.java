@@ -34,9 +34,10 @@ import org.apache.ranger.plugin.util.ServiceDefUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST interface for server-wide listings and clean-up. It lists services (Ranger's named sets of
- * policies), security zones, the policies of a resource, and the plugins (clients) that download
- * policies. It also deletes policies in bulk and purges old history.
+ * REST interface for server-wide listings and clean-up. The interface lists services (Ranger's
+ * named sets of policies), security zones, the policies of a resource, and the plugins (clients)
+ * that download policies. The interface also deletes policies in bulk, and purges old entries from
+ * the history of changes.
  */
 @Path("/service/public/v2/api")
 @Produces(MediaType.APPLICATION_JSON)

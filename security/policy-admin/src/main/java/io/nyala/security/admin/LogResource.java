@@ -47,7 +47,7 @@ public final class LogResource {
               + LEVELS);
     }
     try {
-      // Loaded by name, because log4j is a run-time dependency only.
+      // The class is loaded by name, because log4j is a run-time dependency only.
       Class.forName(LOG4J_CONFIGURATOR_CLASS)
           .getMethod("setLevel", String.class, String.class)
           .invoke(null, levelRequest.loggerName(), level);

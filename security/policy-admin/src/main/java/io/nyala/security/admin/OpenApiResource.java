@@ -104,8 +104,8 @@ public final class OpenApiResource {
   }
 
   /**
-   * Returns the URL paths that a REST method serves. If its path has an optional part, returns one
-   * path without that part and one with it.
+   * Returns the URL paths that a REST method serves. If the method's path has an optional part,
+   * returns one path without that part and one with it.
    */
   private static List<String> pathsOf(String root, Method method) {
     Path path = method.getAnnotation(Path.class);

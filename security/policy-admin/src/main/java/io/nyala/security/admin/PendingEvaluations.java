@@ -79,7 +79,8 @@ final class PendingEvaluations {
       return pending.answers.get(answerTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       throw PolicyAdminException.unavailable(
-          "The statements were not evaluated, because no coordinator answered in time. Check that a coordinator of the service "
+          "The statements were not evaluated, because no coordinator answered in time. Check that"
+              + " a coordinator of the service "
               + service
               + " is running and is listed in "
               + PolicyAdminKeys.COORDINATOR_PRINCIPALS.name());
@@ -118,8 +119,8 @@ final class PendingEvaluations {
   /**
    * Passes a coordinator's answers to the thread that waits for them.
    *
-   * @throws PolicyAdminException 404 if nobody waits for the answers any longer, 400 if the number
-   *     of answers is wrong
+   * @throws PolicyAdminException 404 if no request with this id is waiting for answers, 400 if the
+   *     number of answers is wrong
    */
   void deliverAnswers(String id, List<StatementEvaluationRequest.Answer> answers) {
     PendingEvaluation pending;
@@ -131,8 +132,8 @@ final class PendingEvaluations {
     }
     if (answers.size() != pending.request.policies().size() * pending.request.questions().size()) {
       throw PolicyAdminException.invalid(
-          "The number of answers is wrong. Send one answer for each combination of a statement and a set"
-              + " of policies");
+          "The number of answers is wrong. Send one answer for each combination of a statement"
+              + " and a policy set");
     }
     pending.answers.complete(answers);
   }

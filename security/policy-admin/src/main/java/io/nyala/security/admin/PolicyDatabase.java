@@ -21,7 +21,7 @@ final class PolicyDatabase {
   private PolicyDatabase() {}
 
   /**
-   * Creates the connection pool. Does not connect to a server yet.
+   * Creates the connection pool. The pool does not connect to the database yet.
    *
    * @throws NyalaException INVALID_CONFIGURATION if the JDBC URL is neither for H2 nor for
    *     PostgreSQL
@@ -66,7 +66,8 @@ final class PolicyDatabase {
       throw new NyalaException(
           ErrorCode.INVALID_CONFIGURATION,
           PolicyAdminKeys.JDBC_URL.name()
-              + ": the PostgreSQL driver is missing or does not accept the URL. Write the URL as jdbc:postgresql://<host>:<port>/<database>.");
+              + ": the PostgreSQL driver is missing or does not accept the URL. Write the URL as"
+              + " jdbc:postgresql://<host>:<port>/<database>.");
     }
   }
 }

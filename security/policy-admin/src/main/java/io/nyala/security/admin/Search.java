@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.ranger.plugin.util.SearchFilter;
 
 /**
- * The search criteria and paging parameters of a request that lists objects. They are read from the
+ * The search criteria and paging parameters of a request that lists objects. Both are read from the
  * request's query string. The parameter names are those of Ranger, for example {@code serviceName},
  * {@code policyNamePartial}, {@code resource:database}, {@code user}, {@code sortBy}.
  */
@@ -18,8 +18,8 @@ record Search(SearchFilter filter, int startIndex, int pageSize) {
   static final String PAGE_PARAMETERS = "sortBy,sortType,startIndex,pageSize";
 
   /**
-   * Query parameters that filter policies, for {@link ReadsParameters}. The parameter for the
-   * service name is not included.
+   * Names of the query parameters that filter policies. REST methods declare them with {@link
+   * ReadsParameters}. The parameter for the service name is not included.
    */
   static final String POLICY_PARAMETERS =
       "policyName,policyNamePartial,policyType,zoneName,user,group,role,isEnabled,"

@@ -25,8 +25,8 @@ import org.apache.ranger.plugin.store.ServicePredicateUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST interface of services, which are named sets of policies in Ranger. Also gives access to the
- * policies and the tags of one service.
+ * Provides the REST interface for services, which are named sets of policies in Ranger. The
+ * interface also gives access to the policies and the tags of one service.
  */
 @Path("/service/public/v2/api/service")
 @Produces(MediaType.APPLICATION_JSON)

@@ -22,8 +22,8 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyItem;
 import org.apache.ranger.plugin.util.RangerUserStore;
 
 /**
- * Lists the users that the policies and roles of a service name, together with each user's groups.
- * Ranger calls this list the user store. Thread-safe.
+ * Lists the users that appear in the policies and roles of a Ranger service, together with each
+ * user's groups. Ranger calls this list the user store. Thread-safe.
  *
  * <p>Plugins, the processes that enforce policies, download the list again when its version number
  * changes. The groups come from an external directory service, which does not notify this server of

@@ -21,8 +21,8 @@ import org.apache.ranger.plugin.model.RangerServiceHeaderInfo;
 import org.apache.ranger.plugin.store.SecurityZonePredicateUtil;
 
 /**
- * REST interface of security zones. A zone is a set of resources that has its own policies and
- * administrators.
+ * Provides the REST interface for Ranger's security zones. A zone is a set of resources that has
+ * its own policies and administrators.
  */
 @Path("/service/public/v2/api/zones")
 @Produces(MediaType.APPLICATION_JSON)

@@ -112,7 +112,9 @@ public final class DateArithmeticKernels {
   public static final class CountParser {
     private final TextCursor cursor = new TextCursor();
 
-    /** The parsed count. It may have a fraction, so it is stored like a number of seconds. */
+    /**
+     * The parsed count. The count may have a fraction, so it is stored as seconds and nanoseconds.
+     */
     private final TimestampHolder count = new TimestampHolder();
 
     private boolean parse(ByteRange text) {

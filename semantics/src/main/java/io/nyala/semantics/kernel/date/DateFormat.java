@@ -46,7 +46,10 @@ public final class DateFormat {
    */
   private static final int MAX_PATTERN_BYTES = 1000;
 
-  /** The style that applies unless the session sets another. */
+  /**
+   * The default value of the parameter {@code style}, which applies unless the session selects
+   * another style.
+   */
   static final ByteRange SMART_STYLE =
       ByteRange.ofLiteral("smart".getBytes(StandardCharsets.US_ASCII));
 
@@ -115,7 +118,8 @@ public final class DateFormat {
 
   /**
    * Formats an instant, given in seconds since 1970, as local time in {@code zone} and appends the
-   * text. Returns false if the pattern is invalid or the instant cannot be printed with it.
+   * text. Returns false if the pattern is invalid or if the instant cannot be printed with the
+   * pattern.
    */
   boolean appendInstant(
       long epochSecond,

@@ -23,8 +23,8 @@ import java.time.temporal.ChronoField;
 import java.util.Locale;
 
 /**
- * Functions that return parts of dates, add days and months, and convert between instants and local
- * times. A DATE is passed as days since 1970-01-01.
+ * Implements the SQL functions that return parts of dates, add days and months, and convert between
+ * instants and local times. A DATE is passed as days since 1970-01-01.
  */
 public final class DateKernels {
   private DateKernels() {}
@@ -54,7 +54,7 @@ public final class DateKernels {
     return CivilCalendar.weekOfYear(date);
   }
 
-  /** Returns 1 for Sunday to 7 for Saturday. */
+  /** Returns the day of the week, from 1 for Sunday to 7 for Saturday. */
   public static long dayOfWeek(long date) {
     return CivilCalendar.dayOfWeek(date) % 7 + 1L;
   }
@@ -237,7 +237,10 @@ public final class DateKernels {
     DateText.appendDate(date + daysAhead, result);
   }
 
-  /** Returns 1 for Monday to 7 for Sunday, or 0 if the text does not name a weekday. */
+  /**
+   * Parses the name of a weekday. Returns a number from 1 for Monday to 7 for Sunday, or 0 if the
+   * text does not name a weekday.
+   */
   private static int parseWeekday(ByteRange name) {
     String[] weekdayNames = {
       "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"

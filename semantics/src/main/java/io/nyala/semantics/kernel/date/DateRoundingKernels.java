@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.TimeZone;
 
 /**
- * Functions that round a timestamp down to the start of a period, such as a day or a month. This
- * class also converts timestamps to milliseconds since 1970, and converts dates between the hybrid
- * Julian/Gregorian calendar and the proleptic Gregorian calendar.
+ * Implements the SQL functions that round a timestamp down to the start of a period, such as a day
+ * or a month. This class also converts timestamps to milliseconds since 1970, and converts dates
+ * between the hybrid Julian/Gregorian calendar and the proleptic Gregorian calendar.
  */
 public final class DateRoundingKernels {
   private static final TimeZone UTC = TimeZone.getTimeZone("UTC");
@@ -129,9 +129,9 @@ public final class DateRoundingKernels {
   }
 
   /**
-   * Implements datetime_legacy_hybrid_calendar: returns the date under which the given day is known
-   * in the {@link HybridCalendar}. For example, 1582-10-14 becomes 1582-10-04. Dates from
-   * 1582-10-15 on do not change.
+   * Implements datetime_legacy_hybrid_calendar: returns the date that the given day has in the
+   * {@link HybridCalendar}. For example, 1582-10-14 becomes 1582-10-04. Dates from 1582-10-15 on do
+   * not change.
    */
   public static long hybridCalendar(long date, HybridCalendar state) {
     return state.sameDateInGregorian(date);

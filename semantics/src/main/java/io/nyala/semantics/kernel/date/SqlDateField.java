@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The kinds of element in a pattern of CAST … FORMAT ({@link SqlDatePattern}). Each kind has its
+ * The kinds of elements in a pattern of CAST … FORMAT ({@link SqlDatePattern}). Each kind has its
  * keywords, such as YYYY or HH24.
  */
 enum SqlDateField {
   YEAR("Year", "YYYY|YYY|YY|Y"),
   /**
-   * A year. If the parsed year has two digits, the parser adds the century that puts it close to
-   * the current year.
+   * A year. If the parsed year has two digits, the parser chooses the century so that the result is
+   * close to the current year.
    */
   ROUNDED_YEAR("Year", "RRRR|RR"),
   MONTH("Month", "MM"),

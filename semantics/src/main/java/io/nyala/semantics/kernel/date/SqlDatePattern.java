@@ -85,8 +85,9 @@ record SqlDatePattern(List<Element> elements, boolean requiresExactMatch) {
   }
 
   /**
-   * Reads a text in double quotes. A quote that follows a backslash is part of the text. Returns
-   * the position after the closing quote.
+   * Reads the double-quoted text that starts at {@code from}, and appends its content to {@code
+   * text}. A quote that follows a backslash is part of the text. Returns the position after the
+   * closing quote.
    */
   private static int readQuotedText(String pattern, int from, StringBuilder text) {
     int i = from + 1;
@@ -107,7 +108,7 @@ record SqlDatePattern(List<Element> elements, boolean requiresExactMatch) {
   }
 
   /**
-   * Checks that the pattern can print a date or timestamp.
+   * Checks that a date or timestamp can be formatted with this pattern, and returns the pattern.
    *
    * @throws NyalaException SEMANTIC_ERROR if the pattern contains a time zone element (TZH or TZM),
    *     because DATE and TIMESTAMP have no time zone
@@ -124,7 +125,8 @@ record SqlDatePattern(List<Element> elements, boolean requiresExactMatch) {
   }
 
   /**
-   * Checks that the pattern can be used to parse a text into a date or timestamp.
+   * Checks that a text can be parsed into a date or timestamp with this pattern, and returns the
+   * pattern.
    *
    * @throws NyalaException SEMANTIC_ERROR if the pattern lacks a field that a complete date needs,
    *     or contains a field twice

@@ -6,7 +6,7 @@ import java.util.TimeZone;
 
 /**
  * Caches the {@link TimeZoneConverter} for the most recent time zone name. Not thread-safe; each
- * occurrence of a function in an expression has its own instance.
+ * call site of a SQL function in an expression has its own instance.
  */
 public final class TimeZoneConverterCache {
   private final ByteRange lastZoneName = new ByteRange();

@@ -35,8 +35,8 @@ import org.apache.hadoop.hive.metastore.api.ShowCompactResponseElement;
  */
 final class CompactionRequests {
   /**
-   * Length of the column {@code CQ_POOL_NAME}, which stores the pool name in the metastore's
-   * database.
+   * The maximum length of the name of a compaction pool, which is a group of compaction workers.
+   * The limit is the length of the column {@code CQ_POOL_NAME} in the metastore's database.
    */
   private static final int MAX_POOL_NAME_LENGTH = 128;
 
@@ -70,7 +70,8 @@ final class CompactionRequests {
           ErrorCode.NOT_SUPPORTED,
           "Table "
               + table.name()
-              + " cannot be compacted, because its definition has SORTED BY. To merge its files, use INSERT OVERWRITE");
+              + " cannot be compacted, because its definition has SORTED BY. To merge its files,"
+              + " use INSERT OVERWRITE");
     }
     String pool = choosePool(table, change);
     List<PartitionSnapshot> partitions = selectPartitions(context, table, keys);
@@ -169,9 +170,10 @@ final class CompactionRequests {
   }
 
   /**
-   * Under impersonation, checks that the user has HDFS write permission on the directories of the
-   * partitions. The compaction itself runs as the owner of the directories, and later deletes the
-   * old files. Without this check, HDFS would never verify the permissions of the requesting user.
+   * If HDFS is accessed as the user who runs the statement (impersonation), checks that the user
+   * has HDFS write permission on the directories of the partitions. The compaction itself runs as
+   * the owner of the directories, and later deletes the old files. Without this check, HDFS would
+   * never verify the permissions of the requesting user.
    *
    * @return always true, because {@code runInterruptibly} needs a result
    */
@@ -235,7 +237,8 @@ final class CompactionRequests {
                           ErrorCode.DDL_FAILED,
                           "Cannot wait for compaction "
                               + id
-                              + ", because the metastore no longer has a record of it. The table may have been dropped"));
+                              + ", because the metastore no longer has a record of it. The table"
+                              + " may have been dropped"));
       if (!request.getState().equals(CompactionQueue.STATE_INITIATED)
           && !request.getState().equals(CompactionQueue.STATE_WORKING)) {
         return request;

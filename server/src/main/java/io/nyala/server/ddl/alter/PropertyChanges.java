@@ -122,9 +122,9 @@ final class PropertyChanges {
   }
 
   /**
-   * Under impersonation, refuses property changes that would cause the metastore to move the
-   * table's files. The metastore moves files as its service user, which would bypass the user's
-   * HDFS permissions.
+   * If HDFS is accessed as the user who runs the statement (impersonation), refuses property
+   * changes that would cause the metastore to move the table's files. The metastore moves files as
+   * its service user, which would bypass the user's HDFS permissions.
    */
   private static void requireNoFileMove(
       StatementContext context,

@@ -39,8 +39,8 @@ import java.util.Set;
  * TABLE code applies the change afterwards. Changes that are not in {@link #SUPPORTED_CHANGES} are
  * rejected.
  *
- * <p>Whoever queries a remote table, access to the external system is authorized with the
- * privileges of the table's owner. A user who changes another user's table therefore needs READ and
+ * <p>Access to the external system is always authorized with the privileges of the table's owner,
+ * no matter who queries the table. A user who changes another user's table therefore needs READ and
  * WRITE on all URLs of the resulting definition. An owner who changes the table needs only READ,
  * because the owner's WRITE privilege is checked at each INSERT.
  */
@@ -130,9 +130,9 @@ final class RemoteTableChanges {
   }
 
   /**
-   * Some table properties hold secrets, such as a password. A statement that changes any property
-   * must supply all these secrets again, or this method rejects it. Otherwise a user who cannot see
-   * the password could change the table's URL, and Nyala would send the password to that URL.
+   * Rejects a statement that changes properties without setting all stored secrets, such as a
+   * password, again. Otherwise a user who cannot see the password could change the table's URL, and
+   * Nyala would send the password to that URL.
    */
   private static void requireStoredSecretsSetAgain(RemoteTable changed, TableChange change) {
     Map<String, String> given = change instanceof SetProperties set ? set.properties() : Map.of();
@@ -143,7 +143,8 @@ final class RemoteTableChanges {
               if (RemoteTables.isSecret(key, value) && !given.containsKey(key)) {
                 throw changed.invalidProperty(
                     key,
-                    "holds a secret, so the other properties cannot be changed. Remove it, or set it again in the same statement");
+                    "holds a secret, so the other properties cannot be changed. Remove this"
+                        + " property, or set it again in the same statement");
               }
             });
   }

@@ -75,15 +75,17 @@ final class TableRename {
     Map<String, Set<String>> tags =
         TagPreservation.missingTags(context, table, target, new TableTags(table.parameters()));
     if (table.isView() && !tags.isEmpty()) {
-      // Tags are security classifications. The policy store assigns tags by object name, so a
-      // renamed object would lose its tags. For a table, the rename copies the tags into the
-      // table's parameters. For a view, the copied tags would replace the tags that the view
-      // inherits from its source tables, so the rename is refused.
+      // Tags are security classifications. The policy store (the service that keeps access
+      // policies) assigns tags by object name, so a renamed object would lose its tags. For a
+      // table, the rename copies the tags into the table's parameters. For a view, the copied tags
+      // would replace the tags that the view inherits from its source tables, so the rename is
+      // refused.
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
           "The view "
               + table.name()
-              + " cannot be renamed, because it has tags in the policy store, and the store assigns tags by name. Add the same tags to the new name "
+              + " cannot be renamed, because it has tags in the policy store, and tags are"
+              + " attached to the view's name. Add the same tags to the new name "
               + target
               + " first");
     }
@@ -126,7 +128,8 @@ final class TableRename {
               + source
               + " to "
               + target
-              + ", because the new name is in another catalog. Copy the rows with CREATE TABLE AS instead");
+              + ", because the new name is in another catalog. Copy the rows with CREATE TABLE AS"
+              + " instead");
     }
     if (!context.snapshot().databaseExists(target.database())) {
       throw StatementContext.databaseNotFound(target.database());

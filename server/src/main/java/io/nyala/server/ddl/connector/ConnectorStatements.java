@@ -187,8 +187,8 @@ public final class ConnectorStatements {
 
   /**
    * Compiles ALTER CONNECTOR. Connections are opened with the privileges of the connector's owner.
-   * If somebody else owns the connector after the change, the user therefore needs both READ and
-   * WRITE on the URL. Without this rule, the user could point the connector at another database and
+   * The user therefore needs both READ and WRITE on the URL if another user owns the connector
+   * after the change. Without this rule, the user could point the connector at another database and
    * write to that database with the owner's privileges.
    */
   private CompiledStatement alter(

@@ -159,7 +159,8 @@ public final class FunctionStatements {
       throw HiveErrors.semantic(
           "The name '"
               + text
-              + "' cannot be used, because it is the name of a built-in function. Choose another name");
+              + "' cannot be used, because it is the name of a built-in function. Choose another"
+              + " name");
     }
     return new QualifiedFunctionName("", text);
   }
@@ -193,8 +194,8 @@ public final class FunctionStatements {
   }
 
   /**
-   * Creates a macro. No privilege is needed, because a macro is only an abbreviation for an
-   * expression that the user could write out.
+   * Compiles CREATE TEMPORARY MACRO. No privilege is needed, because a macro is only an
+   * abbreviation for an expression that the user could write out.
    */
   private CompiledStatement createMacro(StatementContext context, CreateMacro create) {
     validateTemporaryName(create.macro().name());
@@ -204,7 +205,9 @@ public final class FunctionStatements {
         () -> context.session().definitions().putMacro(create.macro(), source));
   }
 
-  /** Drops a function. Succeeds if the function does not exist, as in Hive. */
+  /**
+   * Compiles DROP FUNCTION. As in Hive, the statement succeeds even if the function does not exist.
+   */
   private CompiledStatement drop(StatementContext context, DropFunction statement) {
     if (statement.temporary()) {
       return CatalogStatementFactory.action(

@@ -9,10 +9,10 @@ import org.apache.hadoop.fs.Path;
 
 /**
  * Checks that a user may read a jar that is named in a statement, such as ADD JAR or CREATE
- * FUNCTION. The policies must allow the user to read the jar. Under impersonation, the HDFS
- * permissions must also allow the user to read the jar. The check is needed because Nyala later
- * reads the jar with the permissions of Nyala's service user, no matter who calls the jar's
- * functions.
+ * FUNCTION. The policies must allow the user to read the jar. If Nyala is configured to access HDFS
+ * as the user (impersonation), the HDFS permissions must allow the read too. The check is needed
+ * because Nyala later reads the jar with the permissions of Nyala's service user, no matter who
+ * calls the jar's functions.
  */
 public final class JarAccessCheck {
   private final HdfsAccess hdfs;

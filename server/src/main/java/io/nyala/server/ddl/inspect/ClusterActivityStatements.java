@@ -188,7 +188,8 @@ final class ClusterActivityStatements {
 
   /**
    * Compiles SHOW RESOURCE PLANS, whose result is always empty. Nyala does not use Hive's resource
-   * plans. The resource pools in Nyala's configuration divide the executors among users instead.
+   * plans. Instead, the resource pools in Nyala's configuration divide the capacity of the
+   * executors among users.
    */
   CompiledStatement showResourcePlans(ShowResourcePlans statement) {
     if (statement.plan().isPresent()) {

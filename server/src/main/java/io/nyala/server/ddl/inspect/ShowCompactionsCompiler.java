@@ -212,7 +212,10 @@ final class ShowCompactionsCompiler {
     return id == null || id.indexOf('-') < 0 ? EMPTY_CELL : id.substring(id.lastIndexOf('-') + 1);
   }
 
-  /** Returns the order of the rows. Without sort keys, the rows keep the metastore's order. */
+  /**
+   * Returns the comparator that sorts the result rows. Without sort keys, the rows keep the
+   * metastore's order.
+   */
   private static Comparator<String[]> rowComparator(List<OrderByKey> keys) {
     // Start with a comparator that treats all rows as equal: it compares the number of cells,
     // which is the same in every row.

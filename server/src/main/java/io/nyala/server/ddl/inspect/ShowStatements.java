@@ -66,7 +66,10 @@ final class ShowStatements {
     this.partitionSpecs = partitionSpecs;
   }
 
-  /** Lists only the metastore's default catalog, because Nyala reads no other metastore catalog. */
+  /**
+   * Compiles SHOW CATALOGS. The statement lists only the metastore's default catalog, because Nyala
+   * reads no other metastore catalog.
+   */
   CompiledStatement showCatalogs(ShowCatalogs statement) {
     ShowPattern pattern = ShowPattern.of(statement.pattern());
     return CatalogStatementFactory.rows(

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The metadata of a table or view, reduced to what one user may see. The parts that the user may
- * not see are empty.
+ * The metadata of a table or view, reduced to what one user may see. A component that the user may
+ * not see is empty.
  *
  * @param kind the metastore's table type, such as EXTERNAL_TABLE
  * @param columns only the columns that the user may see
@@ -26,7 +26,10 @@ public record VisibleTable(
     Optional<PartitionList> partitions,
     List<String> notes) {
 
-  /** A column. {@code statistics} is empty if there are none, or if the user may not see them. */
+  /**
+   * A column. {@code statistics} is empty if the column has no statistics, or if the user may not
+   * see them.
+   */
   public record VisibleColumn(
       String name,
       String type,

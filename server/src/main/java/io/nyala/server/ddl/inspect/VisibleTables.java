@@ -123,7 +123,7 @@ public final class VisibleTables {
         hasHivePartitions ? context.snapshot().partitions(table) : List.of();
     boolean maySeeSize = hasFiles && context.mayReadAllData(table);
     if (hasFiles && !maySeeSize) {
-      notes.add("Sizes need the right to read all rows and columns without a mask.");
+      notes.add("Sizes are shown only to users who may read all rows and columns without a mask.");
     }
     Optional<PartitionList> partitionList = Optional.empty();
     if (hasHivePartitions && table.isPartitioned()) {

@@ -141,7 +141,10 @@ public final class PartitionConditionCompiler {
     };
   }
 
-  /** Returns the position of a partition column; empty for any expression that is not a column. */
+  /**
+   * Returns the position of the partition column that an expression names; empty if the expression
+   * is not a column name. Throws if the expression names any other column.
+   */
   private Optional<Integer> partitionColumnIndex(SqlExpression expression) {
     if (!(expression instanceof ColumnName name)) {
       return Optional.empty();

@@ -148,8 +148,9 @@ public final class PartitionMoves {
   }
 
   /**
-   * Refuses to rename partitions of a managed table under impersonation, because the metastore
-   * would move the partitions' directories with its own permissions instead of the user's.
+   * Refuses to rename partitions of a managed table if HDFS is accessed as the user
+   * (impersonation), because the metastore would move the partitions' directories with its own
+   * permissions instead of the user's.
    */
   private static void requireNoMoveByMetastore(HdfsAccess userHdfs, TableSnapshot table) {
     if (!userHdfs.user().isEmpty() && table.kind() == TableKind.MANAGED_TABLE) {
@@ -292,7 +293,7 @@ public final class PartitionMoves {
       throw HiveErrors.semantic(
           "EXCHANGE PARTITION needs values for the leading partition columns of table "
               + table.name()
-              + ". Start with the first partition column and skip none");
+              + ". Start with the first partition column, and do not skip a column");
     }
     return values;
   }

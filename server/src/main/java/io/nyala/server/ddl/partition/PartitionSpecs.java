@@ -108,7 +108,7 @@ public final class PartitionSpecs {
   /**
    * Returns the partitions that match a full or partial specification.
    *
-   * @throws NyalaException INVALID_PARTITION if there is none
+   * @throws NyalaException INVALID_PARTITION if no partition matches
    */
   public List<PartitionSnapshot> requireMatching(
       StatementContext context, TableSnapshot table, List<PartitionKey> keys) {

@@ -86,8 +86,8 @@ public final class AvroSchemaColumns {
   }
 
   /**
-   * Returns a copy of the format without avro.schema.url. CREATE TABLE LIKE uses this copy, so that
-   * the new table does not inherit the schema URL of the source table.
+   * Returns a copy of the storage format without the SerDe property avro.schema.url. CREATE TABLE
+   * LIKE uses this copy, so that the new table does not inherit the schema URL of the source table.
    */
   static StorageFormat withoutSchemaUrl(StorageFormat storage) {
     Map<String, String> properties = new HashMap<>(storage.serdeProperties());

@@ -81,10 +81,10 @@ public final class ConstraintStatements {
   /**
    * Returns the constraint that ALTER TABLE … CHANGE COLUMN adds. Existing rows are not checked.
    *
-   * <p>An enabled (enforced) constraint is refused on an external table. The exception is a table
-   * that was created without EXTERNAL, and that the metastore has turned into an external table.
-   * Such a table can already have enabled constraints from its CREATE TABLE statement. SHOW CREATE
-   * TABLE prints them as CHANGE COLUMN statements, and users must be able to run those statements.
+   * <p>An enabled (enforced) constraint is refused on an external table. This rule does not apply
+   * to a table that was created without EXTERNAL and was then made external by the metastore. Such
+   * a table can already have enabled constraints from its CREATE TABLE statement. SHOW CREATE TABLE
+   * prints them as CHANGE COLUMN statements, and users must be able to run those statements.
    */
   public static Constraint columnConstraint(
       StatementContext context, TableSnapshot table, TableConstraint definition) {

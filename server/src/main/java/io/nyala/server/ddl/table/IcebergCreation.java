@@ -39,7 +39,7 @@ final class IcebergCreation {
   /**
    * Refuses the clauses that an Iceberg table cannot have.
    *
-   * @throws NyalaException NOT_SUPPORTED
+   * @throws NyalaException NOT_SUPPORTED if the statement has such a clause
    */
   static void requireSupportedClauses(CreateTable statement) {
     rejectUnsupportedKeywords(statement.temporary(), statement.transactionalKeyword());
@@ -130,7 +130,8 @@ final class IcebergCreation {
               + table
               + " in "
               + location
-              + ": that directory contains another table or is inside of one. Choose another LOCATION");
+              + ": that directory contains another table or is inside of one. Choose another"
+              + " LOCATION");
     }
     return declaredLocation.isEmpty()
             && (hasTable || context.pathFinder().find(location, path -> true).isPresent())

@@ -106,7 +106,8 @@ final class RemoteCreation {
       throw DdlErrors.failed(
           "Table "
               + name
-              + " declares a column with the name of a metadata column, but with another type. Rename the column");
+              + " declares a column with the name of a metadata column, but with a different"
+              + " type. Rename the column");
     }
     RemoteTable defined = handler.define(declared);
     defined

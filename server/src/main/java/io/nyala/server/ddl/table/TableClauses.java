@@ -27,7 +27,7 @@ public final class TableClauses {
   /**
    * Returns the storage format that the clauses ROW FORMAT and STORED AS describe.
    *
-   * @throws NyalaException NOT_SUPPORTED
+   * @throws NyalaException NOT_SUPPORTED if Nyala does not support the format
    */
   public static StorageFormat toStorageFormat(StorageClause clause) {
     String formatName = clause.fileFormat().orElse("TEXTFILE");

@@ -204,8 +204,9 @@ public final class TableStatements {
   }
 
   /**
-   * Returns the catalog editor with which to create or drop a table. Under impersonation, the
-   * editor accesses HDFS as the statement's user. New directories then belong to that user.
+   * Returns the catalog editor with which to create or drop a table. If impersonation is on, the
+   * editor accesses HDFS as the user who runs the statement. New directories then belong to that
+   * user.
    */
   private CatalogEditor editorFor(StatementContext context, TableName table) {
     return editor.as(context.hdfsUser(table));

@@ -29,8 +29,8 @@ public final class TagPreservation {
   private TagPreservation() {}
 
   /**
-   * Returns the tags that must be added to {@code target} before it may show the rows of {@code
-   * source}.
+   * Returns the tags that must be added to {@code target} before the rows of {@code source} become
+   * readable through {@code target}.
    *
    * @param targetTags tags that are already stored in the target's table parameters
    */

@@ -11,6 +11,7 @@ import io.nyala.spi.error.NyalaException;
 public final class DdlErrors {
   private DdlErrors() {}
 
+  /** Creates a DDL_FAILED error with the given message. */
   public static NyalaException failed(String message) {
     return HiveErrors.ddlTask(ErrorCode.DDL_FAILED, message);
   }

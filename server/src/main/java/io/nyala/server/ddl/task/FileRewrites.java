@@ -5,8 +5,9 @@ import io.nyala.server.statement.StatementScope;
 import io.nyala.spi.catalog.TableSnapshot;
 
 /**
- * Rewrites the data files of Iceberg tables. The implementation is in the package {@code
- * io.nyala.server.query}, because a rewrite runs as a query.
+ * Compiles the statements that compact an Iceberg table by rewriting its data files. The
+ * implementation is in the package {@code io.nyala.server.query}, because a rewrite runs as a
+ * query.
  */
 @FunctionalInterface
 public interface FileRewrites {

@@ -71,10 +71,10 @@ public final class TableChangeCompiler {
   }
 
   /**
-   * Returns a statement that changes metadata. The table is locked only if it is a transactional, a
-   * remote or an Iceberg table. An Iceberg table needs the lock because each Iceberg commit takes
-   * the same lock to update the table object in the metastore. An unlocked change could overwrite
-   * that update.
+   * Returns a statement that changes metadata. The table is locked only if it is a transactional
+   * table, an Iceberg table, or a remote table (one whose rows are in another system, such as
+   * Kafka). An Iceberg table needs the lock because each Iceberg commit takes the same lock to
+   * update the table object in the metastore. An unlocked change could overwrite that update.
    *
    * @throws NyalaException STALE_SNAPSHOT, thrown by the returned statement, if the table's columns
    *     changed while the statement waited for the lock
@@ -96,7 +96,8 @@ public final class TableChangeCompiler {
                 ErrorCode.STALE_SNAPSHOT,
                 "The columns of table "
                     + table.name()
-                    + " changed while the statement was waiting for the table lock; run the statement again");
+                    + " changed while the statement was waiting for the table lock; run the"
+                    + " statement again");
           }
           change.run();
         });
@@ -239,7 +240,7 @@ public final class TableChangeCompiler {
     } catch (NyalaException e) {
       LOG.warn(
           "Could not allocate a write id for table {}; Hive may use the old definition until the"
-              + " table is written again: {}",
+              + " next write to the table: {}",
           name,
           e.getMessage());
     }

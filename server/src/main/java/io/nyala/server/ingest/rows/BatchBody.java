@@ -68,7 +68,7 @@ public final class BatchBody extends Reader {
     }
   }
 
-  /** Returns the refusal of a body that exceeds the limit. */
+  /** Returns the error for a body that is larger than {@code maxBytes}. */
   public static BatchRefusal tooLarge(long maxBytes) {
     return new BatchRefusal(
         HttpStatus.PAYLOAD_TOO_LARGE_413,
@@ -129,7 +129,8 @@ public final class BatchBody extends Reader {
     }
     if (isInvalid || (isAtEnd && bytes.hasRemaining())) {
       throw BatchRefusal.invalid(
-              "the bytes are not UTF-8. Convert the text, or name its compression in"
+              "the bytes are not UTF-8. Convert the text to UTF-8. If it is compressed, name the"
+                  + " compression in"
                   + " Content-Encoding")
           .atLine(lineFeedCount + 1);
     }
@@ -145,7 +146,8 @@ public final class BatchBody extends Reader {
       count = decompressedBody.read(target, offset, length);
     } catch (ZipException | EOFException e) {
       throw new BatchRefusal(
-          HttpStatus.BAD_REQUEST_400, "The body is not complete, valid gzip: " + e.getMessage());
+          HttpStatus.BAD_REQUEST_400,
+          "The body is incomplete or is not valid gzip: " + e.getMessage());
     } catch (IOException e) {
       throw incompleteBodyError();
     }
@@ -167,7 +169,7 @@ public final class BatchBody extends Reader {
   private static BatchRefusal incompleteBodyError() {
     return new BatchRefusal(
         HttpStatus.SERVICE_UNAVAILABLE_503,
-        "The body did not arrive completely and in time. Send the batch again");
+        "The complete body did not arrive in time. Send the batch again");
   }
 
   /**

@@ -225,7 +225,10 @@ public final class CheckedRows {
         i = columnsWithDefault.nextSetBit(i + 1)) {
       if (rowCount > 0 && columnsGivenInRow.get(i) != columnsGivenInBatch.get(i)) {
         throw withColumnName(
-            i, BatchRefusal.invalid("it has a default. Give it in all rows of a batch or in none"));
+            i,
+            BatchRefusal.invalid(
+                "it has a default. Send a value for this column in all rows of a batch or in"
+                    + " none"));
       }
     }
     columnsGivenInBatch.or(columnsGivenInRow);

@@ -38,7 +38,7 @@ final class PartitionValueRules {
       throw BatchRefusal.invalid(
           "a partition value cannot be the empty string or "
               + PartitionNames.DEFAULT_PARTITION
-              + ". Send null or another text");
+              + ". Send null or a different value");
     }
     if (value.length() > maxValueBytes / MAX_BYTES_PER_CHAR
         && escapedBytes(value) > maxValueBytes) {

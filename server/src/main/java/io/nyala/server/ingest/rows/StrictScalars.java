@@ -49,9 +49,9 @@ final class StrictScalars {
   }
 
   /**
-   * Returns the text to store.
+   * Validates a value and returns the text to store for it.
    *
-   * @throws BatchRefusal if the value does not fit
+   * @throws BatchRefusal if the text is not a valid value of the type
    */
   String convert(String text, DataType type) {
     try {
@@ -85,11 +85,11 @@ final class StrictScalars {
           case BOOLEAN -> "true, false, 1 or 0";
           case TINYINT, SMALLINT, INT, BIGINT -> "a whole number in the type's range";
           case FLOAT, DOUBLE -> "a number in the type's range";
-          case DECIMAL -> "a number with no more digits than the type has";
+          case DECIMAL -> "a number with no more digits than the type allows";
           case BINARY -> "Base64";
           case DATE -> "a date such as 2026-01-31";
           case TIMESTAMP, TIMESTAMPLOCALTZ ->
-              "a time such as 2026-01-31T12:00:00Z, or a number and the parameter epoch";
+              "a time such as 2026-01-31T12:00:00Z, or a number if the parameter epoch is set";
           default -> "valid Unicode within the type's length";
         };
     return BatchRefusal.invalid(

@@ -63,9 +63,11 @@ public final class DistributedQueryRunner implements QueryRunner {
   }
 
   /**
-   * Runs a plan, and passes the execution to a callback as soon as the query is submitted.
+   * Runs a plan, and passes its {@link QueryExecution} to a callback as soon as the query is
+   * submitted.
    *
-   * @param onSubmit receives the execution, whose counters are not redacted
+   * @param onSubmit receives the execution. Its counters are not redacted, so they include the
+   *     operators that access policies hide from the user
    */
   @SuppressWarnings("try") // the try block does not refer to its resource "registration"
   RunReport run(

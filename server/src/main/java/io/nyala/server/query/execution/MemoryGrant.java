@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory that one run of a query may reserve on each executor. A resource pool may limit the
  * total memory of its queries (the limit {@code memory}). In such a pool, the grant is an estimate
- * of the query's need, and the pool sets this amount aside while the query runs. In other pools,
- * the grant is the highest amount that the pool and the session permit for one query.
+ * of the memory that the query needs, and the pool sets this amount aside while the query runs. In
+ * other pools, the grant is the highest amount that the pool and the session permit for one query.
  */
 final class MemoryGrant {
 
@@ -82,7 +82,8 @@ final class MemoryGrant {
 
   /**
    * Records the memory use of a successful run, to improve the estimates for later runs of the
-   * statement. The profile must not be redacted.
+   * statement. The profile must be complete, including the operators that access policies hide from
+   * the user.
    */
   void recordSuccess(QueryProfile profile) {
     if (estimateSource == null) {
@@ -112,7 +113,7 @@ final class MemoryGrant {
   /**
    * Handles the failure of the run, and returns the error for the client. If an estimate was too
    * low, the next run of the statement is granted the maximum. The error does not show the
-   * estimate, which depends on the number of rows that access policies may hide.
+   * estimate, because the estimate depends on row counts, which access policies may hide.
    */
   NyalaException recordFailure(NyalaException failure) {
     if (failure.code() != ErrorCode.MEMORY_LIMIT) {
@@ -125,7 +126,7 @@ final class MemoryGrant {
       return new NyalaException(
           ErrorCode.MEMORY_ESTIMATE_TOO_LOW,
           "The query needed more memory than was estimated for it. Run the query again; the next"
-              + " run gets all the memory that pool "
+              + " run gets the maximum memory that pool "
               + pool.name()
               + " allows for one query.",
           failure);

@@ -41,8 +41,8 @@ import java.util.concurrent.TimeUnit;
  * granted, and is cancelled if it reads, spills or returns too much.
  *
  * <p>A pool admits a limited number of queries at a time. A statement that runs several plans is
- * admitted separately for each plan. The statement thus never occupies a place in the pool while it
- * waits for a second place. Thread-safe.
+ * admitted separately for each plan. The statement thus never holds one of the pool's query slots
+ * while it waits for a second slot. Thread-safe.
  */
 public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
   private static final long COUNTER_CHECK_INTERVAL_MILLIS = 250;
@@ -157,8 +157,8 @@ public final class PoolLimitedRunner implements QueryRunner, AutoCloseable {
     }
 
     /**
-     * Returns whether the plan is as simple as {@code SELECT 1}. Clients send such queries to test
-     * their connections, so these queries skip the queue.
+     * Returns whether the plan reads no table and only computes constant rows, as {@code SELECT 1}
+     * does. Clients send such queries to test their connections, so these queries skip the queue.
      */
     private boolean computesOnlyConstants() {
       return nodes.stream()

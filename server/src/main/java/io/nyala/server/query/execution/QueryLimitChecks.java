@@ -94,7 +94,10 @@ final class QueryLimitChecks {
     return pool.has(BYTES_SCANNED) || pool.has(SPILL);
   }
 
-  /** Checks the counters of a running or finished query. The profile must not be redacted. */
+  /**
+   * Checks the counters of a running or finished query. The profile must be complete, including the
+   * operators that access policies hide from the user.
+   */
   void checkCounters(QueryProfile profile) {
     Map<Integer, Long> readBytes = amountsByNode(profile, Counter.PHYSICAL_BYTES);
     Map<Integer, Long> spilledBytes = amountsByNode(profile, Counter.SPILLED_BYTES);

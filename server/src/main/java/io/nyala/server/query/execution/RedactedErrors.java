@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Redacts errors about files that cannot be read. A file's path contains partition values and a
  * bucket number, and the details of an error can reveal something about the file's rows. If access
- * policies hide any part of a table from the user, these details go only to the server's log.
+ * policies hide any part of a table from the user, the path and the details go only to the server's
+ * log.
  */
 public final class RedactedErrors {
   private static final Logger LOG = LoggerFactory.getLogger(RedactedErrors.class);
@@ -41,8 +42,8 @@ public final class RedactedErrors {
   /**
    * Returns the error that the user sees if a statement cannot be planned because the partitions of
    * a table cannot be loaded. The table name is omitted if the user's access to any table of the
-   * statement is restricted, by a row filter, a mask, or a missing SELECT privilege on a column.
-   * For example, the user may lack SELECT on a table that is read through a view.
+   * statement is restricted, by a row filter, a mask, or a missing SELECT privilege on a column. A
+   * missing privilege is possible, for example, for a table that the user reads through a view.
    */
   public static NyalaException redactPlanningError(
       GrantedAccess access, String queryId, NyalaException failure) {

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Collects the measurements of one run of a plan, redacted for the statement's user. The thread
- * that runs the statement calls {@link #deliver} and {@link #finish}. Any thread may read the
- * measurements.
+ * Collects the measurements of one run of a plan, without the parts that access policies hide from
+ * the statement's user. The thread that runs the statement calls {@link #deliver} and {@link
+ * #finish}. Any thread may read the measurements.
  */
 final class RunProfile {
   private final Set<Integer> hiddenNodes;
@@ -51,8 +51,8 @@ final class RunProfile {
   }
 
   /**
-   * Passes a batch of result rows on towards the client, and measures how long the query has to
-   * wait until the batch is accepted.
+   * Passes a batch of result rows to the consumer that delivers them to the client, and measures
+   * how long the query has to wait until the batch is accepted.
    */
   void deliver(VectorBatch batch, ResultConsumer consumer) {
     synchronized (this) {

@@ -40,7 +40,7 @@ final class DonePeriods {
     return range == null ? period : Math.max(period, range.getValue() + 1);
   }
 
-  /** Returns the value of the mark after one more period is done. */
+  /** Returns the value that the mark must have after the given period has been filled. */
   String textWith(long period) {
     NavigableMap<Long, Long> changed = new TreeMap<>(ranges);
     if (nextMissing(period) == period) {

@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Checks whether the inputs of a FILL PARTITIONS statement exist. An input is a partition that the
- * AFTER clause names, and for which the statement waits. An input is represented as a parsed SHOW
- * PARTITIONS statement, which holds the table and the partition values.
+ * Checks whether the inputs of a FILL PARTITIONS statement exist. That statement runs an INSERT for
+ * each hour, day or month. An input is a partition that the AFTER clause names, and for which the
+ * statement waits. An input is represented as a parsed SHOW PARTITIONS statement, which holds the
+ * table and the partition values.
  */
 final class FillInputs {
   private final CoordinatorStorage storage;
@@ -77,7 +78,7 @@ final class FillInputs {
         return !matching.isEmpty();
       }
       // A transactional write adds its partitions before it commits, and they remain after an
-      // abort. So also require a committed write.
+      // abort. A partition therefore counts only if it contains a committed write.
       return matching.stream()
           .anyMatch(
               partition ->

@@ -116,7 +116,10 @@ final class FillRun implements CompiledStatement {
     return period;
   }
 
-  /** Refuses to fill too many periods, because a very early FROM is probably a typing error. */
+  /**
+   * Refuses to fill too many periods, because a start date (FROM) that lies very far back is
+   * probably a typing error.
+   */
   private void requireWithinPeriodLimit(DonePeriods done) {
     SessionSetting setting = SessionSetting.MAX_DYNAMIC_PARTITIONS;
     int limit = session.settings().intValue(setting);
@@ -172,7 +175,8 @@ final class FillRun implements CompiledStatement {
         || !session.settings().explicitSettings().equals(settings)) {
       throw new NyalaException(
           ErrorCode.CANCELED,
-          "FILL PARTITIONS has stopped, because USE or SET has changed its session. Run it again");
+          "FILL PARTITIONS has stopped, because USE or SET has changed its session. Run the"
+              + " statement again");
     }
     // Each INSERT gets its own query id, because the executors and the commit need a distinct id
     // for each INSERT.

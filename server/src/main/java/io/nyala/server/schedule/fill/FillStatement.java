@@ -69,7 +69,8 @@ public final class FillStatement {
     long first = periods.parse(fill.first());
     long last = fill.last().map(periods::parse).orElse(Long.MAX_VALUE);
     if (last < first) {
-      throw HiveErrors.semantic("The period after TO is before the period after FROM. Swap them");
+      throw HiveErrors.semantic(
+          "The period in the TO clause is earlier than the period in the FROM clause. Swap them");
     }
     ParseSettings parsing = settings.parseSettings();
     FillTemplate template = new FillTemplate(fill, periods, text -> planner.parse(text, parsing));

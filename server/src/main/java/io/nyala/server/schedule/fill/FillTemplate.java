@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Builds the INSERT and the AFTER clause of a FILL PARTITIONS statement for a given period (hour,
- * day or month), by replacing the references to the period in their text.
+ * day or month), by replacing the references to the period in their text. The AFTER clause names
+ * the partitions that must exist before a period is filled.
  *
  * @param parser parses a statement with the settings of the session
  */
@@ -43,7 +44,10 @@ record FillTemplate(FillPartitions fill, Periods periods, Function<String, State
     throw unsuitableInsertError();
   }
 
-  /** Returns the parts of the clause AFTER, each of the form {@code table PARTITION (…)}. */
+  /**
+   * Returns the entries of the AFTER clause for a period, each of the form {@code table PARTITION
+   * (…)}.
+   */
   List<String> inputTexts(long period) {
     return fill.inputs().stream().map(input -> periods.substitute(input, period)).toList();
   }

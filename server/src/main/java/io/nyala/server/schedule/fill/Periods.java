@@ -14,9 +14,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The hours, days or months of a time zone. A period is identified by its number, which counts the
- * periods since the start of 1970 on the local clock. FILL PARTITIONS stores these numbers with the
- * table, so the numbering must not change.
+ * Divides the time of one time zone into periods, which are hours, days or months. A period is
+ * identified by its number, which counts the periods since the start of 1970 on the local clock.
+ * FILL PARTITIONS stores these numbers with the table, so the numbering must not change.
  */
 record Periods(PeriodUnit unit, ZoneId zone) {
   private static final LocalDateTime ORIGIN = LocalDateTime.of(1970, 1, 1, 0, 0);
@@ -63,13 +63,18 @@ record Periods(PeriodUnit unit, ZoneId zone) {
     return containing(LocalDateTime.ofInstant(now, zone)) - 1;
   }
 
-  /** Returns false for an hour that the clock skips when summer time begins. */
+  /**
+   * Returns whether a period exists in the time zone. The result is false for an hour that the
+   * clock skips when daylight saving time begins.
+   */
   boolean exists(long period) {
     LocalDateTime start = start(period);
     return start.atZone(zone).isBefore(start(period + 1).atZone(zone));
   }
 
-  /** Returns the period that a user has written in the default format. */
+  /**
+   * Parses a period that a user has written in the default format, and returns the period's number.
+   */
   long parse(String text) {
     String rest =
         switch (unit) {

@@ -17,21 +17,25 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes the ZooKeeper records of abandoned sessions, which have no coordinator and whose client
- * has not returned. The regular cleanup of temporary directories then removes their files.
+ * has not returned. The regular cleanup of temporary directories then removes the files of these
+ * sessions.
  *
  * <p>Also removes obsolete release requests and unused markers. A release request asks the owner of
  * a session (the coordinator that serves it) to give the session up. A marker is a file in HDFS
  * that protects a temporary table from cleanup, or that decides which coordinator serves a session
  * during a ZooKeeper outage.
  *
- * <p>Every coordinator runs this sweep. The age of a record or marker counts from the time at which
- * this coordinator first saw it. Ages are measured with a monotonic clock, so a change of the
- * system time removes nothing early.
+ * <p>Every coordinator runs this cleanup, which is called a sweep. The age of a record or marker
+ * counts from the time at which this coordinator first saw it. Ages are measured with a monotonic
+ * clock, so a change of the system time removes nothing early.
  */
 final class AbandonedSessions {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedSessions.class);
 
-  /** How long to keep the marker that tells a paused coordinator that it has lost a session. */
+  /**
+   * How long to keep the marker that tells a coordinator that was paused that another coordinator
+   * has taken over one of its sessions.
+   */
   static final Duration FORMER_OWNER_RETENTION = Duration.ofDays(1);
 
   /**
@@ -119,7 +123,10 @@ final class AbandonedSessions {
         || !store.delete(name, version)) {
       return false;
     }
-    LOG.info("The session with the key {} was removed, because nobody continued it", sessionKey);
+    LOG.info(
+        "The session with the key {} was removed, because no client continued it within the"
+            + " retention time",
+        sessionKey);
     return true;
   }
 

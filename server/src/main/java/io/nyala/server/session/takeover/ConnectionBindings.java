@@ -23,8 +23,8 @@ final class ConnectionBindings {
   private final Map<SharedSession, Long> disconnectedAtNanos = new HashMap<>();
 
   /**
-   * Moves a session to a connection. Closing the former connection then no longer affects the
-   * session.
+   * Records that a session is now used over the given connection. Closing the former connection
+   * then no longer affects the session.
    */
   synchronized void bind(SharedSession session, long connectionId) {
     Long current = connectionBySession.get(session);

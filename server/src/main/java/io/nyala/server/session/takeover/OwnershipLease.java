@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A coordinator that wants to take a session over puts a release request into the owner's inbox,
  * a directory in ZooKeeper. The owner reads its inbox several times a second. Each read renews the
- * lease, which is the right to serve the sessions for a fixed short time. The requester waits until
- * the owner removes the request, or until one lease duration has passed. In both cases, the owner
- * has stopped serving the session.
+ * owner's lease, which is the right to serve its sessions for a fixed short time. The requesting
+ * coordinator waits until the owner removes the request, or until one lease duration has passed. In
+ * both cases, the owner has stopped serving the session.
  *
  * <p>A period is a span in which the lease was renewed without a gap. An epoch is a number that
  * grows each time a session gets an owner. Thread-safe.
@@ -38,7 +38,8 @@ final class OwnershipLease {
 
   /**
    * After this many renewals in a row that took longer than the lease, ZooKeeper counts as
-   * unreachable. Otherwise each call of each session would queue up for a renewal of its own.
+   * unreachable. Without this limit, every client call would wait in turn to attempt its own slow
+   * renewal.
    */
   private static final int MAX_SLOW_RENEWALS = 3;
 
@@ -94,9 +95,10 @@ final class OwnershipLease {
   }
 
   /**
-   * Returns the number of the current period, or {@link #NO_PERIOD}. While the lease was not valid,
-   * another coordinator may have taken a session without this coordinator seeing the request. The
-   * caller must therefore check the ownership of each session in ZooKeeper once per period.
+   * Returns the number of the current lease period, or {@link #NO_PERIOD} if the lease has expired.
+   * While the lease was not valid, another coordinator may have taken a session without this
+   * coordinator seeing the request. The caller must therefore check the ownership of each session
+   * in ZooKeeper once per period.
    */
   long validPeriod() {
     Renewal last = lastRenewal;
@@ -186,7 +188,10 @@ final class OwnershipLease {
     hasLostContact = true;
   }
 
-  /** Tells the coordinator that made a request that the session is stored and no longer served. */
+  /**
+   * Acknowledges a release request by deleting it. This tells the requesting coordinator that the
+   * session's state is stored, and that this coordinator no longer serves the session.
+   */
   void acknowledge(ReleaseRequest request) {
     boolean unused = store.delete(request.recordName(store.instanceId()), SharedStore.ANY_VERSION);
   }
@@ -203,7 +208,7 @@ final class OwnershipLease {
     // Wait 10% longer than the lease, because the owner's clock may run more slowly.
     long deadline = System.nanoTime() + leaseNanos + leaseNanos / 10;
     // An owner that is not listed as live has no valid lease, because ZooKeeper drops a coordinator
-    // only after a silence that is longer than the lease.
+    // only after it has not heard from that coordinator for longer than the lease.
     if (!store.liveCoordinators().contains(owner)) {
       return false;
     }

@@ -92,7 +92,7 @@ final class SessionCodec {
     }
   }
 
-  /** Encodes and compresses a state. */
+  /** Encodes and compresses the state of a session. */
   static byte[] encodeState(SessionState state) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out =

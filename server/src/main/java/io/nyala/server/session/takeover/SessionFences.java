@@ -38,14 +38,16 @@ final class SessionFences {
     return true;
   }
 
-  /** Allows takeovers again. The owner calls this when the session's record is up to date. */
+  /**
+   * Allows takeovers again. The owner calls this method when the session's record is up to date.
+   */
   void deleteOfflineMarker(String sessionKey, int epoch) {
     storage.deleteMarker(sessionKey + OFFLINE_MARKER + epoch);
   }
 
   /**
-   * Forbids an owner that does not answer to continue offline. Returns whether the session may be
-   * taken over, which is false if the owner already serves it offline.
+   * Prevents an unresponsive owner from continuing the session offline. Returns whether the session
+   * may be taken over, which is false if the owner already serves it offline.
    */
   boolean tryToFenceOwner(String sessionKey, int epoch) {
     storage.createMarker(sessionKey + TAKEOVER_MARKER + epoch);

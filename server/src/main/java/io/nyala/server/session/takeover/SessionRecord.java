@@ -10,7 +10,7 @@ import java.util.UUID;
  *
  * @param user the session's user, without groups and roles
  * @param owner the id of the coordinator process that serves the session; empty if none does
- * @param epoch grows each time a coordinator becomes the owner
+ * @param epoch a number that grows each time a coordinator becomes the owner
  * @param contents the session's state. Only the client's calls change it; a change of owner does
  *     not
  */

@@ -19,7 +19,7 @@ public interface SessionStorage {
 
   void restoreTable(TableName table, ByteBuffer exported);
 
-  /** Removes a temporary table from this coordinator, and leaves its files. */
+  /** Removes a temporary table from this coordinator, but does not delete the table's files. */
   void forgetTable(TableName table);
 
   /**

@@ -101,15 +101,15 @@ public final class SessionTakeover implements AutoCloseable {
     this.abandonedSessions = new AbandonedSessions(context, sessionsByKey::containsKey, nanoTime);
   }
 
-  /** Announces this coordinator as live, and starts the background work. */
+  /** Lists this coordinator as live in ZooKeeper, and starts the background work. */
   public static SessionTakeover start(TakeoverConfig config, TakeoverParts parts) {
     SessionTakeover takeover = new SessionTakeover(config, parts);
     Duration interval = config.lease().dividedBy(RENEWALS_PER_LEASE);
     takeover.context.lease().renew();
     schedulePeriodically(takeover.leaseThread, interval, takeover.context.lease()::renew);
     schedulePeriodically(takeover.backgroundThreads, interval, takeover::maintain);
-    // Search for abandoned sessions ten times per retention time, so that a record is removed soon
-    // after it expires.
+    // Search for abandoned sessions about ten times within the time for which their records are
+    // retained, so that a record is removed soon after it expires.
     long sweepSeconds =
         Math.max(
             MIN_SWEEP_SECONDS, Math.min(MAX_SWEEP_SECONDS, config.retention().toSeconds() / 10));
@@ -398,8 +398,8 @@ public final class SessionTakeover implements AutoCloseable {
   }
 
   /**
-   * Removes the ZooKeeper records and HDFS marker files of abandoned sessions. Also runs
-   * periodically.
+   * Removes the ZooKeeper records and HDFS marker files of abandoned sessions. A background thread
+   * also calls this method periodically.
    */
   public void sweep() {
     abandonedSessions.sweep();

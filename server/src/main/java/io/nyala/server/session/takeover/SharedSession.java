@@ -45,9 +45,10 @@ final class SharedSession implements SessionSharing {
   private static final int MAX_OWNERSHIP_ATTEMPTS = 5;
 
   /**
-   * An owner may begin to serve a session without ZooKeeper only if it lost contact less than this
-   * time ago. Must be shorter than {@link AbandonedSessions#FORMER_OWNER_RETENTION}, because the
-   * marker that tells a former owner of a takeover is deleted after that time.
+   * The maximum duration of a ZooKeeper outage after which an owner may still begin to serve a
+   * session without ZooKeeper. Must be shorter than {@link
+   * AbandonedSessions#FORMER_OWNER_RETENTION}, because the marker that tells a former owner of a
+   * takeover is deleted after that time.
    */
   private static final Duration MAX_OUTAGE_TO_GO_OFFLINE = Duration.ofHours(12);
 
@@ -92,7 +93,10 @@ final class SharedSession implements SessionSharing {
    */
   private volatile boolean hasLostChanges;
 
-  /** Whether a statement is writing the state to the record. Other statements must wait for it. */
+  /**
+   * Whether a statement is writing the state to the record. Other statements must wait until that
+   * write has ended.
+   */
   private volatile boolean isWriting;
 
   private volatile boolean hasDeletedRecord;
@@ -106,7 +110,8 @@ final class SharedSession implements SessionSharing {
   private int recordVersion = -1;
 
   /**
-   * @param onNeedsMaintenance is called when {@link #maintain} has to be called; must not block
+   * @param onNeedsMaintenance is called when this object has deferred work for {@link #maintain};
+   *     must not block
    */
   SharedSession(
       Session session,
@@ -280,7 +285,8 @@ final class SharedSession implements SessionSharing {
       mayTake = context.fences().tryToFenceOwner(sessionKey, record.epoch());
     } catch (NyalaException e) {
       LOG.warn("Cannot take over session {}: {}", session.id(), e.getMessage());
-      throw TakeoverErrors.tryAgain("it cannot reach HDFS to exclude the session's former owner");
+      throw TakeoverErrors.tryAgain(
+          "it cannot reach HDFS to lock out the coordinator that owned the session");
     }
     if (!mayTake) {
       throw TakeoverErrors.outOfDate();
@@ -390,8 +396,9 @@ final class SharedSession implements SessionSharing {
       return false;
     }
     // A statement may have kept running here while its client polled another coordinator. This
-    // coordinator then takes the session back to store the change. It must not do so after a gap in
-    // its lease: the process may have been paused, and the client may have continued elsewhere.
+    // coordinator then takes the session back to store the change. The coordinator must not take
+    // the session back after a gap in its lease: the process may have been paused, and the client
+    // may have continued elsewhere.
     if (ownership == OwnershipState.NOT_OWNER
         && (context.lease().awaitPeriod() != verifiedLeasePeriod
             || !becomeOwner(() -> {})

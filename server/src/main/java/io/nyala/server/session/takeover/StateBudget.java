@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the bytes that the large sessions of one coordinator store in ZooKeeper. A session that
- * does not fit cannot move to another coordinator. One user gets at most a quarter of the limit, so
- * that space remains for other users. Thread-safe.
+ * Limits the bytes that the large sessions of one coordinator store in ZooKeeper. A session whose
+ * state does not fit within the limit cannot move to another coordinator. One user gets at most a
+ * quarter of the limit, so that space remains for other users. Thread-safe.
  */
 final class StateBudget {
   private static final int USER_LIMIT_DIVISOR = 4;

@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
 final class StoredSession {
   private static final Logger LOG = LoggerFactory.getLogger(StoredSession.class);
 
-  /** The largest compressed state. Each change writes the whole state, so it has to stay small. */
+  /**
+   * The maximum size of a compressed session state. Each change writes the whole state to
+   * ZooKeeper, so the state has to stay small.
+   */
   private static final int MAX_STATE_BYTES = 256 << 10;
 
   /** A state of up to this size does not count toward {@link TakeoverConfig#budgetBytes}. */
@@ -69,7 +72,8 @@ final class StoredSession {
       if (contents.state().length > 0) {
         LOG.warn(
             "Session {} cannot be taken over, because its state of {} bytes is too large. The"
-                + " limit is {} bytes per session; {} limits the total, and one user gets a quarter",
+                + " limit is {} bytes per session; {} limits the total of all sessions, and one"
+                + " user may use a quarter of that total",
             session.id(),
             encoded.length,
             MAX_STATE_BYTES,
@@ -115,7 +119,10 @@ final class StoredSession {
     context.storage().catchUp(state.generatedTableNames());
   }
 
-  /** Sets the session's share of the budget for a state of this size; returns whether it fits. */
+  /**
+   * Adjusts the session's reservation in the budget to a state of the given size. Returns whether
+   * the state fits in the budget.
+   */
   private boolean tryReserveBudget(int stateBytes) {
     long bytes = stateBytes <= MAX_UNCOUNTED_STATE_BYTES ? 0 : stateBytes;
     if (!context.budget().tryReserve(session.identity().user(), bytes - reservedBudgetBytes)) {
@@ -142,7 +149,10 @@ final class StoredSession {
     }
   }
 
-  /** Removes the markers of tables that were dropped. Call it after the record was written. */
+  /**
+   * Removes the markers of tables that were dropped. Call this method after the record has been
+   * written.
+   */
   void deleteUnusedKeepMarkers() {
     deleteKeepMarkersExcept(keepMarkersOf(state));
   }

@@ -33,7 +33,10 @@ public record TakeoverConfig(
    */
   private static final Duration LEASE = Duration.ofSeconds(1);
 
-  /** Long enough for ZooKeeper to elect a new leader after the old leader's host has failed. */
+  /**
+   * The value of {@code outageWait}. It is long enough for ZooKeeper to elect a new leader after
+   * the old leader's host has failed.
+   */
   private static final Duration OUTAGE_WAIT = Duration.ofSeconds(20);
 
   private static final Duration MAX_RETENTION = Duration.ofDays(1);
@@ -60,7 +63,8 @@ public record TakeoverConfig(
           0,
           1L << 30,
           "bytes",
-          "Space in ZooKeeper for those sessions of one coordinator whose compressed state is larger"
+          "Space in ZooKeeper for those sessions of one coordinator whose compressed state is"
+              + " larger"
               + " than 4 KB. A session that does not fit works, but cannot be taken over.");
 
   public static final List<ConfigKey<?>> KEYS = List.of(ENABLED, RECONNECT_TIMEOUT, BUDGET_BYTES);

@@ -8,7 +8,7 @@ import io.nyala.server.takeover.SharedStore;
  * The services that one coordinator uses for session takeover, that is, to store its sessions in
  * ZooKeeper and to continue the sessions of other coordinators.
  *
- * @param planner restores the SQL macros of a session that is taken over
+ * @param planner parses the SQL macros of a session that is taken over
  * @param budget counts the used part of {@link TakeoverConfig#budgetBytes}
  */
 record TakeoverContext(

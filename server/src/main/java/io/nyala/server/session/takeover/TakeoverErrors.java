@@ -13,8 +13,8 @@ final class TakeoverErrors {
       " Connect again, and repeat the statements that set up the session.";
 
   /**
-   * Asks the user to check the statement's effect. This is needed because the refused call may be a
-   * retry of a call that the former coordinator has already run.
+   * The part of a message that asks the user to check the statement's effect. The check is needed
+   * because the refused call may be a retry of a call that the former coordinator has already run.
    */
   private static final String CHECK_EFFECT_ADVICE =
       " If a statement that changes data was running, check whether it took effect before you"
@@ -56,7 +56,8 @@ final class TakeoverErrors {
    */
   static NyalaException outOfDate() {
     return takeoverFailedError(
-        "the session's coordinator has served it without contact to ZooKeeper, so the stored state"
+        "the session's coordinator continued to serve the session while it could not reach"
+            + " ZooKeeper, so the stored state"
             + " may be out of date");
   }
 
@@ -68,7 +69,7 @@ final class TakeoverErrors {
   }
 
   static NyalaException unknownFormat() {
-    return takeoverFailedError("a newer version of Nyala has stored it");
+    return takeoverFailedError("a newer version of Nyala has stored the session");
   }
 
   static NyalaException notRestored(NyalaException cause) {

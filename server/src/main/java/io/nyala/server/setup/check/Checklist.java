@@ -46,7 +46,10 @@ final class Checklist implements AutoCloseable {
    *     that failed
    */
   record Step<T>(Optional<T> result, String failedStep) {
-    /** Returns what the step produced. If the step did not succeed, the calling step is skipped. */
+    /**
+     * Returns the value that this step produced. If this step did not succeed, throws an exception
+     * that makes the checklist skip the calling step.
+     */
     T value() {
       return result.orElseThrow(() -> new SkippedStepException(failedStep));
     }

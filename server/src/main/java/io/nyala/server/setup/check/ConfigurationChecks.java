@@ -81,7 +81,8 @@ final class ConfigurationChecks {
         throw new IOException(file + " does not exist or cannot be read.");
       }
     }
-    // By default, Hadoop's client tries for minutes before it reports an error.
+    // Reduce the retries. By default, Hadoop's client retries for minutes before it reports an
+    // error.
     hadoop.setInt("ipc.client.connect.max.retries", 0);
     hadoop.setInt("ipc.client.connect.max.retries.on.timeouts", 0);
     hadoop.setInt("ipc.client.connect.max.retries.on.sasl", 0);

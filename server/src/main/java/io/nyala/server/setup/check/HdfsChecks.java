@@ -42,7 +42,9 @@ final class HdfsChecks {
   private static final Remedies LOGIN_REMEDIES =
       Remedies.of("Compare core-site.xml and hdfs-site.xml with the files of the NameNodes.")
           .when("No rules applied", MAPPING_REMEDY)
-          .when("No common protection", "Set hadoop.rpc.protection to the value of the NameNodes.")
+          .when(
+              "No common protection",
+              "Set hadoop.rpc.protection to the same value as on the NameNodes.")
           .when("Kerberos principal", PRINCIPAL_REMEDY)
           .when("Server not found", PRINCIPAL_REMEDY)
           .when(
@@ -59,7 +61,10 @@ final class HdfsChecks {
     this.hadoopFilesStep = hadoopFilesStep;
   }
 
-  /** Runs the steps, and returns the step that has logged in to HDFS. */
+  /**
+   * Runs the HDFS steps of {@code nyala check}. Returns the login step, whose value gives later
+   * steps access to HDFS.
+   */
   Step<HdfsAccess> run(Step<KerberosLogin> login) {
     Step<Finding> nameNodes =
         checklist.check("NameNodes", Remedies.of("Correct hdfs-site.xml."), this::checkNameNodes);
@@ -81,7 +86,7 @@ final class HdfsChecks {
         "HDFS write and read",
         Remedies.of(
                 "Check that this host reaches the DataNodes, and that dfs.data.transfer.protection"
-                    + " in hdfs-site.xml has their value.")
+                    + " in hdfs-site.xml has the same value as on the DataNodes.")
             .when("safe mode", "Wait until the NameNode has left safe mode.")
             .when("quota", "Raise the quota of the directory, or delete files."),
         () -> checkWriteAndRead(hdfs.value()));
@@ -139,7 +144,11 @@ final class HdfsChecks {
       for (String member : ZooKeeperConfig.from(process.site()).memberPrincipals()) {
         if (!isMappedTo(member, user)) {
           return Finding.warning(
-              "This process is the HDFS user " + user + ", but " + member + " is not.",
+              "This process is the HDFS user "
+                  + user
+                  + ", but "
+                  + member
+                  + " is not mapped to that user.",
               MAPPING_REMEDY);
         }
       }
@@ -213,10 +222,12 @@ final class HdfsChecks {
       try (InputStream in = fileSystem.open(probe)) {
         return Arrays.equals(in.readAllBytes(), content)
             ? Finding.ok("A probe file in " + directory + " was written, read and deleted.")
-            : Finding.failure("HDFS returned other bytes than were written.", "Run hdfs fsck.");
+            : Finding.failure(
+                "The bytes that HDFS returned differ from the bytes that were written.",
+                "Run hdfs fsck.");
       }
     } finally {
-      Thread.interrupted(); // Clear a timeout's interrupt, or the deletion would fail.
+      Thread.interrupted(); // Clear the interrupt of a timeout; it would make the deletion fail.
       fileSystem.delete(probe, false);
     }
   }

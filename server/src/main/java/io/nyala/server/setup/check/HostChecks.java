@@ -153,7 +153,7 @@ final class HostChecks {
       return Finding.ok(
           "The process is running with the id "
               + running.get().pid()
-              + ", so its ports are not tried.");
+              + ", so its ports are not checked.");
     }
     Map<Integer, String> keysByPort = new TreeMap<>();
     for (ConfigKey<Integer> key : portKeys()) {
@@ -164,14 +164,16 @@ final class HostChecks {
       String otherKey = keysByPort.put(port, key.name());
       if (otherKey != null) {
         return Finding.failure(
-            otherKey + " and " + key.name() + " are both " + port + ".", "Change one of the keys.");
+            otherKey + " and " + key.name() + " are both " + port + ".",
+            "Set one of these keys to a different port.");
       }
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(new InetSocketAddress(site.get(ProcessKeys.BIND_HOST), port));
       } catch (IOException e) {
         return Finding.failure(
             "The port " + port + " (" + key.name() + ") cannot be opened: " + e.getMessage(),
-            "Change the key, or stop the program that uses the port; ss -ltnp names it.");
+            "Choose another port, or stop the program that uses the port; ss -ltnp shows that"
+                + " program.");
       }
     }
     return Finding.ok(

@@ -30,7 +30,7 @@ final class KerberosChecks {
 
   private static final String UNKNOWN_CLIENT = "Client not found in Kerberos database";
   private static final String CLOCK_REMEDY =
-      "Synchronize this host and the KDC, for example with chrony.";
+      "Synchronize the clocks of this host and the KDC, for example with chrony.";
   private static final String STALE_KEY_REMEDY =
       "The key in the keytab is not the key in the KDC. Each ktadd makes a new key, so copy the"
           + " newest keytab to this host.";
@@ -80,8 +80,8 @@ final class KerberosChecks {
 
   /**
    * Checks the HTTP principal's key, which the process uses to accept SPNEGO logins. The process
-   * itself never logs in with this key. This check does, because only a login proves that the
-   * keytab still matches the KDC.
+   * itself never logs in with this key. This check nevertheless logs in, because only a login
+   * proves that the keytab still matches the KDC.
    */
   void checkHttpLogin() {
     Step<Finding> keytab =
@@ -125,7 +125,7 @@ final class KerberosChecks {
     if (!Files.isReadable(file)) {
       return Finding.failure(
           "The keytab " + file + " does not exist or cannot be read.",
-          "Copy the keytab to this path, and give it to the user of the process.");
+          "Copy the keytab to this path, and make the user of the process its owner.");
     }
     KerberosKey[] keys =
         KeyTab.getUnboundInstance(file.toFile()).getKeys(new KerberosPrincipal(principal));
@@ -172,8 +172,9 @@ final class KerberosChecks {
 
   /**
    * Compares this host's clock with the time of the login that the KDC wrote into the ticket. A
-   * starting server process compares its clock with ZooKeeper's instead. That comparison creates a
-   * ZooKeeper node, so {@code nyala check}, which must change nothing, cannot use it.
+   * starting server process compares its clock with ZooKeeper's clock instead. {@code nyala check}
+   * cannot do the same, because that comparison creates a ZooKeeper node, and the check must change
+   * nothing.
    */
   private Finding checkClockSkew(KerberosLogin login, Instant beforeLogin) {
     KerberosTicket ticket =
@@ -185,7 +186,7 @@ final class KerberosChecks {
     long tolerance = process.site().get(ClusterKeys.CLOCK_TOLERANCE);
     return difference > tolerance
         ? Finding.warning(
-            "The clocks of this host and the KDC differ by about %d s. Kerberos fails at 300 s."
+            "The clocks of this host and the KDC differ by about %d s. Kerberos fails once the difference reaches 300 s."
                 .formatted(difference / 1000),
             CLOCK_REMEDY)
         : Finding.ok("The clocks of this host and the KDC agree within " + tolerance + " ms.");

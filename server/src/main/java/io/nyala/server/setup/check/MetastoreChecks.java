@@ -27,7 +27,8 @@ final class MetastoreChecks {
   private static final Remedies LOGIN_REMEDIES =
       Remedies.of(
               "Set hive.metastore.sasl.enabled and hive.metastore.kerberos.principal in"
-                  + " hive-site.xml to the values of the metastore. If they are right, the metastore"
+                  + " hive-site.xml to the same values as on the metastore. If they are right,"
+                  + " the metastore"
                   + " may have no rule for this principal: add the rule to"
                   + " hadoop.security.auth_to_local in its core-site.xml, and restart it.")
           .when(

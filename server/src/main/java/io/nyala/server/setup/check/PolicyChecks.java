@@ -22,13 +22,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.hadoop.conf.Configuration;
 
-/** Checks what access decisions depend on: the groups of users, and the policies. */
+/**
+ * Checks the two inputs of access control: the lookup of users' groups, and the access policies.
+ * The policy admin is the server that stores the policies.
+ */
 final class PolicyChecks {
   private static final Remedies DOWNLOAD_REMEDIES =
       Remedies.of("Start the policy admin, or correct nyala.policy.admin.url.")
           .when(
               "status 401",
-              "The policy admin refused the Kerberos login. Run nyala check on its host, and use the"
+              "The policy admin refused the Kerberos login. Run nyala check on its host, and use"
+                  + " the"
                   + " host name of its HTTP principal in nyala.policy.admin.url.")
           .when(
               "status 403",
@@ -62,7 +66,8 @@ final class PolicyChecks {
    */
   void checkGroups(Step<Configuration> hadoop) {
     String remedy =
-        "Check nyala.group.provider, and hadoop.security.group.mapping in core-site.xml. By default,"
+        "Check nyala.group.provider, and hadoop.security.group.mapping in core-site.xml. By"
+            + " default,"
             + " Hadoop asks the operating system of this host.";
     ConfigKey<String> key =
         process.isCoordinator() ? HttpKeys.ADMINISTRATORS : PolicyAdminKeys.ADMINISTRATORS;
@@ -79,7 +84,9 @@ final class PolicyChecks {
           Set<String> groups = new TreeSet<>(provider.groupsOf(user));
           return groups.isEmpty()
               ? Finding.warning(
-                  "The administrator " + user + " has no groups, so the lookup may not work.",
+                  "The administrator "
+                      + user
+                      + " has no groups, so the group lookup may not be working.",
                   remedy)
               : Finding.ok("The administrator " + user + " has the groups " + groups + ".");
         });

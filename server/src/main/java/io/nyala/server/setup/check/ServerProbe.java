@@ -17,7 +17,8 @@ final class ServerProbe {
    * warning if only some servers do.
    *
    * @param servers the servers as {@code host:port}; the port may be missing
-   * @param setting the configuration key that lists the servers, for the remedy
+   * @param setting the configuration key that lists the servers; the advice to the operator names
+   *     this key
    */
   static Finding judge(List<String> servers, int defaultPort, String setting) {
     if (servers.isEmpty()) {

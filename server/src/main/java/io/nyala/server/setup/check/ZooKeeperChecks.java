@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that a coordinator or executor can join its cluster. The process must be in the lists of
- * principals, and must be able to log in and register in ZooKeeper. Its version, decision key and
- * settings must match those of the running processes. The decision key is the shared secret with
- * which coordinators sign access decisions for executors.
+ * Checks that a coordinator or executor can join its cluster. The process's principal must be in
+ * the configured lists of cluster members, and must be able to log in and register in ZooKeeper.
+ * Its version, decision key and settings must match those of the running processes. The decision
+ * key is the shared secret with which coordinators sign access decisions for executors.
  */
 final class ZooKeeperChecks {
   private static final int DEFAULT_PORT = 2181;
@@ -61,7 +61,8 @@ final class ZooKeeperChecks {
         "principal lists",
         Remedies.of("Correct nyala.kerberos.principal."),
         this::checkPrincipalLists);
-    // A quorum can end with a path, which ZooKeeper calls a chroot.
+    // The list of servers (the quorum) can end with a path, which ZooKeeper calls a chroot. Remove
+    // that path.
     List<String> servers = SetupArguments.splitList(config.quorum().replaceFirst("/.*", ""));
     Step<Finding> reachable =
         checklist.check(
@@ -153,7 +154,10 @@ final class ZooKeeperChecks {
             .flatMap(Optional::stream)
             .toList();
     return conflicts.isEmpty()
-        ? Finding.ok("No coordinator has another version or key (" + others.size() + " running).")
+        ? Finding.ok(
+            "No coordinator has a different version or decision key ("
+                + others.size()
+                + " running).")
         : describeConflicts(conflicts, others.size());
   }
 
@@ -179,7 +183,8 @@ final class ZooKeeperChecks {
             "the executor's " + ExecutorKeys.ADVERTISED_HOST.name());
     return new Finding(
         connections.verdict(),
-        "The executors have this version and key. " + connections.text(),
+        "The executors have the same version and decision key as this process. "
+            + connections.text(),
         connections.remedy());
   }
 

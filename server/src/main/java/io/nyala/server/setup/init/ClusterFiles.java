@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 
 /**
- * The client configuration of the existing cluster.
+ * The client configuration files of the existing Hadoop cluster, which {@code nyala init} reads.
  *
- * @param properties the keys of each site file, by file name, with XIncludes resolved
+ * @param properties the keys and values of each site file, by file name, with XIncludes resolved
  * @param krb5 the text of {@code krb5.conf}
  * @param krb5File the file from which {@code krb5} was read
  */
@@ -69,7 +69,8 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
     ClusterFiles files = new ClusterFiles(properties, readKrb5(krb5), krb5);
     if (!files.value("hadoop.security.authentication").equalsIgnoreCase("kerberos")) {
       throw new IllegalArgumentException(
-          "Nyala needs a Kerberized cluster, but hadoop.security.authentication in core-site.xml is not 'kerberos'");
+          "Nyala needs a Kerberized cluster, but hadoop.security.authentication in core-site.xml"
+              + " is not 'kerberos'");
     }
     if (files.value("hive.metastore.uris", "metastore.thrift.uris").isEmpty()) {
       throw new IllegalArgumentException(
@@ -157,7 +158,7 @@ record ClusterFiles(Map<String, Map<String, String>> properties, String krb5, Pa
         .toList();
   }
 
-  /** Returns whether Hive accesses HDFS as the end user, so that Nyala does the same. */
+  /** Returns whether Hive accesses HDFS as the end user. If so, Nyala does the same. */
   boolean isImpersonating() {
     return Boolean.parseBoolean(value(HdfsAccess.IMPERSONATION_KEY));
   }

@@ -6,7 +6,10 @@ import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
 
-/** Gets the value of each option from the command line, from the terminal, or from its default. */
+/**
+ * Gets the value of each option of {@code nyala init}. A value comes from the command line, from a
+ * question on the terminal, or from the option's default.
+ */
 final class InitAnswers {
   private final Map<String, String> commandLineOptions;
   private final Optional<BufferedReader> terminal;

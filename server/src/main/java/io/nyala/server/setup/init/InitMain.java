@@ -107,7 +107,7 @@ public final class InitMain {
     List<Path> changed = output.changedFiles(files);
     if (!changed.isEmpty() && !mayReplace) {
       throw new IOException(
-          "Nothing was written, because these files in %s have another content: %s. Use --force to replace them, or another --out."
+          "Nothing was written, because these files in %s have different content: %s. Use --force to replace them, or choose another directory with --out."
               .formatted(output.root(), changed));
     }
     new InstallKeys(plan, output).createMissing();

@@ -3,7 +3,10 @@ package io.nyala.server.setup.init;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The options of {@code nyala init} that take a value. The help text is made from this table. */
+/**
+ * The options of {@code nyala init} that take a value. The command's help text is generated from
+ * these constants.
+ */
 enum InitOption {
   OUT(Format.PATH, true, "Directory to write to", "/etc/nyala"),
   CLUSTER_CONF(
@@ -40,7 +43,7 @@ enum InitOption {
       Format.PRINCIPAL,
       true,
       "Principal of the executors",
-      "as for coordinators; nyala-executor/_HOST@<realm> with Ranger or on shared hosts"),
+      "the coordinators' principal; nyala-executor/_HOST@<realm> with Ranger or on shared hosts"),
   EXECUTOR_KEYTAB(
       Format.PATH, true, "Keytab on the executors", "/etc/security/keytabs/<service>.keytab"),
   HTTP_PRINCIPAL(Format.PRINCIPAL, true, "Principal for HTTP logins", "HTTP/_HOST@<realm>"),
@@ -50,7 +53,7 @@ enum InitOption {
       "Keytab for HTTP logins",
       "Hadoop's SPNEGO keytab, or /etc/security/keytabs/HTTP.keytab"),
   OS_USER(Format.NAME, true, "Linux account of the processes", "nyala"),
-  INSTALL_DIR(Format.PATH, false, "Path of the written directory on the hosts", "--out"),
+  INSTALL_DIR(Format.PATH, false, "Path that the output directory will have on the hosts", "--out"),
   WORK_DIR(Format.PATH, false, "Directory for the local data of the processes", "/var/lib/nyala"),
   BIND_HOST(Format.HOST, false, "Address that the processes listen on", "0.0.0.0"),
   THRIFT_PORT(Format.PORT, false, "Port of the coordinators for clients", "10000"),

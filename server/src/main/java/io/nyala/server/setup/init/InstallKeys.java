@@ -62,7 +62,10 @@ final class InstallKeys {
     }
   }
 
-  /** Returns the certificates of a trust store without a password, in the format of RFC 7468. */
+  /**
+   * Returns the certificates of a trust store in PEM format (RFC 7468). The trust store must have
+   * no password.
+   */
   private static String toPem(Path trustStore) throws IOException {
     Base64.Encoder encoder = Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'});
     StringBuilder pem = new StringBuilder();
@@ -120,7 +123,10 @@ final class InstallKeys {
     return exists;
   }
 
-  /** Makes one certificate for all hosts of a kind of process, and a trust store that holds it. */
+  /**
+   * Creates one certificate that is valid for all hosts of the given kind of process, and a trust
+   * store that holds this certificate.
+   */
   private void createKeyStore(ProcessKind kind, Path trustStore)
       throws IOException, InterruptedException {
     Path store = Path.of(kind.command(), KEY_STORE);

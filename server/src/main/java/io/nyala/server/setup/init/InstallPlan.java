@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Everything that the operator has decided about the new installation.
  *
  * @param http the identity for HTTP logins, on the hosts of the coordinators and the policy admin
- * @param zooKeeper the quorum, as {@code host:port} with commas
+ * @param zooKeeper the ZooKeeper servers, as a comma-separated list of {@code host:port}
  */
 record InstallPlan(
     ClusterFiles cluster,
@@ -31,7 +31,7 @@ record InstallPlan(
     HostLayout layout) {
 
   /**
-   * A Kerberos principal on several hosts.
+   * The Kerberos principal and keytab that one service uses on each of its hosts.
    *
    * @param principal the name, in which {@code _HOST} stands for each host
    */
@@ -91,8 +91,8 @@ record InstallPlan(
     String realm = ServicePrincipal.parse(principal).realm();
 
     // Executors need their own principal name if they could otherwise be mistaken for a
-    // coordinator and get its rights. That is always so with Ranger, which ignores the host part
-    // and compares only short names.
+    // coordinator and get its rights. That risk always exists with Ranger, which ignores the host
+    // part and compares only short names.
     boolean needsOwnName =
         policies.host().isEmpty()
             || !principal.contains("/_HOST@")

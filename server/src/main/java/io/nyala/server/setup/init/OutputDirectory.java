@@ -14,7 +14,8 @@ import java.util.Map;
 
 /**
  * The directory that {@code nyala init} writes. Only the owner can read the files, because even the
- * cluster's site files can contain passwords. A file appears with its full content or not at all.
+ * cluster's site files can contain passwords. Each file is created atomically: it appears with its
+ * full content or not at all.
  */
 record OutputDirectory(Path root, PrintStream out) {
   boolean contains(Path file) {

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Makes the text of the configuration files for each kind of process. */
+/**
+ * Generates the text of the configuration files that {@code nyala init} writes for each kind of
+ * process.
+ */
 final class ProcessFiles {
   private final InstallPlan plan;
   private final ServiceUserMapping serviceUser;

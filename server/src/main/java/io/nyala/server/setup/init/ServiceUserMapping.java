@@ -20,8 +20,8 @@ record ServiceUserMapping(String user, List<String> missingRules) {
   static final String RULES_KEY = "hadoop.security.auth_to_local";
 
   /**
-   * Applies the cluster's rules to the planned principals. The service user is the user to which
-   * the first coordinator's principal is mapped.
+   * Applies the cluster's auth_to_local rules to the principals of the planned coordinators and
+   * executors. The service user is the user to which the first coordinator's principal is mapped.
    */
   static ServiceUserMapping of(InstallPlan plan) {
     // Replace the rule DEFAULT with an explicit rule for the cluster's realm. DEFAULT would use the

@@ -35,7 +35,10 @@ final class SiteXml {
     return value.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 
-  /** Wraps the text at 100 characters. XML does not allow two hyphens in a row in a comment. */
+  /**
+   * Formats text as an XML comment, wrapped at 100 characters. Separates consecutive hyphens with a
+   * space, because XML does not allow them in a comment.
+   */
   private static String formatComment(String indent, String words) {
     String lines =
         words.replaceAll("-(?=-)", "- ").replaceAll("(.{1,100})(?: +|$)", "$1\n").strip();

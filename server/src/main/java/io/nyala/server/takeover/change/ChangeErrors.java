@@ -44,7 +44,7 @@ final class ChangeErrors {
    */
   static NyalaException untraceable() {
     return unknownOutcome(
-        "its coordinator failed in the middle of changes that cannot be looked up");
+        "its coordinator failed while making changes that cannot be verified afterwards");
   }
 
   /**

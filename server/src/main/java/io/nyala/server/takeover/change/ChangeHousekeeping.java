@@ -45,7 +45,10 @@ public final class ChangeHousekeeping implements AutoCloseable {
    */
   private static final int ROUNDS_UNTIL_PRESUMED_DEAD = 4;
 
-  /** About two minutes. The search finds records that a dead coordinator had yet to delete. */
+  /**
+   * The number of rounds (about two minutes) between two searches for ended sessions that still
+   * have statement records. Such records remain if a coordinator dies before it has deleted them.
+   */
   private static final int ROUNDS_BETWEEN_ENDED_SESSION_SEARCHES = 40;
 
   private final CoordinatorStorage storage;
@@ -86,8 +89,8 @@ public final class ChangeHousekeeping implements AutoCloseable {
   }
 
   /**
-   * Starts the periodic cleanup. Call this method only after the Thrift port is bound, because
-   * write recovery must not start earlier.
+   * Starts the periodic cleanup. Call this method only after the Thrift port is bound, because the
+   * cleanup runs write recovery, which must not start earlier.
    */
   public void start() {
     schedule(this::cleanUpStorage);

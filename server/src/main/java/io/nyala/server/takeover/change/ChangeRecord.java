@@ -59,7 +59,7 @@ record ChangeRecord(
   }
 
   /**
-   * The answer for the client.
+   * The outcome of the statement, as it is reported to the client.
    *
    * @param hasResultSet whether the statement returned rows, which are not stored
    * @param failure empty if the statement succeeded
@@ -154,7 +154,8 @@ record ChangeRecord(
   static ChangeRecord decode(byte[] bytes) {
     WireReader in = new WireReader(bytes);
     if (in.readByte() != FORMAT_VERSION) {
-      throw ChangeErrors.unknownOutcome("a coordinator of a later version has started it");
+      throw ChangeErrors.unknownOutcome(
+          "a coordinator with a newer version of Nyala has started it");
     }
     return new ChangeRecord(
         new Attempt(in.readCount(), in.readString(), in.readStrings()),

@@ -99,7 +99,7 @@ final class ChangeRecords {
     return new OwnedRecord(store, outcomeNotes, ROOT + "/" + directory + "/" + operation);
   }
 
-  /** Returns the outcome of a statement whose record this coordinator has deleted lately. */
+  /** Returns the outcome of a statement whose record this coordinator has deleted recently. */
   Optional<Outcome> outcomeOfDeletedRecord(UUID guid) {
     synchronized (outcomesOfDeletedRecords) {
       return Optional.ofNullable(outcomesOfDeletedRecords.get(guid));
@@ -202,9 +202,9 @@ final class ChangeRecords {
   }
 
   /**
-   * Returns whether the statement may have left something to clean up. That is true for an
-   * unfinished statement. It is also true for a failed CREATE TABLE AS, which may have been unable
-   * to drop its table.
+   * Returns whether the statement may have left something to clean up. The result is true for an
+   * unfinished statement, and also for a failed CREATE TABLE AS, which may have been unable to drop
+   * its table.
    */
   private static boolean needsCleanUp(ChangeRecord record) {
     return record

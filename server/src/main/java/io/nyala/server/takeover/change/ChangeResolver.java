@@ -49,8 +49,8 @@ final class ChangeResolver {
    */
   Effect endAttempt(ChangeRecord record) {
     Progress progress = record.progress();
-    // Resolve an Iceberg commit only after the cleanup below. Resolving it may need the table's
-    // lock, which the attempt may still hold.
+    // Look up the effect of an Iceberg commit only after the cleanup below. Finding out whether
+    // that commit took effect may need the table's lock, which the attempt may still hold.
     boolean isApplied = !progress.has(Kind.ICEBERG_METADATA) && resolve(progress) == Effect.APPLIED;
     if (!isApplied && progress.mayHaveSentChanges() && record.outcome().isEmpty()) {
       pause(takeoverTimeLimits.inFlightCallWait());
@@ -157,11 +157,12 @@ final class ChangeResolver {
           && withRetries(() -> interruptedChanges.resolve(step)) == Effect.APPLIED) {
         if (isInUse.test(provisionalTableStep)) {
           LOG.warn(
-              "The table {} of an unfinished CREATE TABLE AS stays, because it contains files",
+              "The table {} of an unfinished CREATE TABLE AS is not dropped, because it contains"
+                  + " files",
               step.object());
         } else if (!interruptedChanges.dropProvisionalTable(provisionalTableStep)) {
           throw ChangeErrors.unknownOutcome(
-              "it has created the table " + step.object() + ", which cannot be dropped again");
+              "it has created the table " + step.object() + ", and that table cannot be dropped");
         }
       }
     }
@@ -178,7 +179,7 @@ final class ChangeResolver {
           throw ChangeErrors.unknownOutcome(
               "the metastore or HDFS did not answer, or kept the write from completing, for "
                   + takeoverTimeLimits.lookupTimeout().toSeconds()
-                  + " s. A write that has reached its commit is completed later");
+                  + " s. A write that has begun to commit will be completed later");
         }
         pause(RETRY_PAUSE);
       }

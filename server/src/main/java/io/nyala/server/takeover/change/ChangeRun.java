@@ -145,7 +145,10 @@ final class ChangeRun extends ChangeGate {
     }
   }
 
-  /** Sets the attempt's initial record. The caller has already stored it, if it must be stored. */
+  /**
+   * Sets the attempt's initial record. If the record belongs in ZooKeeper, the caller has already
+   * stored it there.
+   */
   synchronized void begin(ChangeRecord first) {
     record = first;
   }

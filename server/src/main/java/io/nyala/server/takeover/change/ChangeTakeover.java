@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts client statements that may change something, and continues such statements for other
- * coordinators. Thread-safe; blocks on ZooKeeper, and during a takeover also on the metastore and
- * the NameNode.
+ * Starts client statements that may have side effects, and continues such statements when their
+ * session moves here from another coordinator. Thread-safe; blocks on ZooKeeper, and during a
+ * takeover also on the metastore and the NameNode.
  *
  * <p>Each such statement has a record in ZooKeeper that lists the changes (steps) it has begun. The
  * statement's handle is derived from its request, and the handle names the record. Another
@@ -121,8 +121,8 @@ public final class ChangeTakeover implements OperationTakeover {
       throw new NyalaException(
           ErrorCode.TRY_ANOTHER_COORDINATOR,
           "Cannot check whether the session's former coordinator has run this statement, because"
-              + " ZooKeeper does not answer. If the statement was sent before, check its effect."
-              + " Otherwise send it again",
+              + " ZooKeeper does not answer. If you have sent the statement before, check whether"
+              + " it took effect. Otherwise send the statement again",
           e);
     } finally {
       change.unmarkBusy();
@@ -142,6 +142,10 @@ public final class ChangeTakeover implements OperationTakeover {
     return firstRequestKeys.computeIfAbsent(session, first -> key).equals(key) && key.isPresent();
   }
 
+  /**
+   * Derives a statement's handle id from its session and retry key, so that a retry gets the same
+   * id.
+   */
   private static HandleId idOf(Session session, long key) {
     return session
         .handleSigner()
@@ -367,7 +371,7 @@ public final class ChangeTakeover implements OperationTakeover {
         : StoredRequests.restore(call.session(), taken.request());
   }
 
-  /** Returns an operation that has already ended with the given outcome. */
+  /** Creates an operation that has already ended with the given outcome. */
   private Operation endedOperation(Call call, Outcome outcome) {
     Operation operation =
         operations.restoreEnded(

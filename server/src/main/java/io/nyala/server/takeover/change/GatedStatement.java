@@ -37,9 +37,9 @@ final class GatedStatement implements CompiledStatement {
   private final boolean hasStepsOfEarlierAttempt;
 
   /**
-   * The compiled statement. Empty if compilation failed, but an earlier attempt has already taken
-   * effect. For example, CREATE TABLE then finds its own table. The statement counts as successful
-   * in that case.
+   * The compiled statement. Empty if compilation failed although an earlier attempt has already
+   * taken effect. For example, CREATE TABLE fails to compile when it finds the table that the
+   * earlier attempt created. The statement counts as successful in that case.
    */
   private final Optional<CompiledStatement> statement;
 

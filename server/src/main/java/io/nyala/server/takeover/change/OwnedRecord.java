@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
  * continue the statement after the former coordinator has failed.
  *
  * <p>If ZooKeeper does not answer, the attempt continues without updating its record. A small
- * write-once file in HDFS, the decision file, keeps that safe. The attempt tries to write {@code
- * unrecorded} to this file. A coordinator that takes the attempt over tries to write {@code taken}.
- * Only the first write succeeds. So either the attempt stops, or the other coordinator learns that
- * the record is incomplete.
+ * write-once file in HDFS, the decision file, prevents another coordinator from relying on the
+ * incomplete record. The attempt tries to write {@code unrecorded} to this file. A coordinator that
+ * takes the attempt over tries to write {@code taken}. Only the first write succeeds. So either the
+ * attempt stops, or the other coordinator learns that the record is incomplete.
  *
  * <p>Not thread-safe; blocks on ZooKeeper and the NameNode.
  */
@@ -29,7 +29,10 @@ final class OwnedRecord {
   /** The content of the decision file if the attempt continues without updating its record. */
   private static final String UNRECORDED = "unrecorded";
 
+  /** The content of the decision file if another coordinator has taken the attempt over. */
   private static final String TAKEN_DECISION = "taken";
+
+  /** The value of {@code version} until this attempt has created the record or taken it over. */
   private static final int NOT_CREATED = -1;
 
   private enum State {
@@ -154,12 +157,15 @@ final class OwnedRecord {
     return replace(record);
   }
 
-  /** Lets the attempt go on without its record; returns false if it has been taken over. */
+  /**
+   * Lets the attempt continue without updating its record. Returns false if another coordinator has
+   * taken the attempt over.
+   */
   boolean continueWithoutRecord(Attempt attempt) {
     state = tryToDecide(attempt.number(), UNRECORDED) ? State.UNRECORDED : State.TAKEN_OVER;
     if (state == State.UNRECORDED) {
       LOG.warn(
-          "ZooKeeper does not answer; query {} goes on, but cannot be taken over",
+          "ZooKeeper does not answer; query {} continues, but cannot be taken over",
           attempt.queryIds());
     }
     return state == State.UNRECORDED;
@@ -177,7 +183,7 @@ final class OwnedRecord {
     return state == State.TAKEN_OVER;
   }
 
-  /** Deletes the record unless another attempt has taken it. */
+  /** Deletes the record unless another attempt has taken the record over. */
   void delete() {
     if (state == State.UNRECORDED) {
       boolean unused = store.delete(name, SharedStore.ANY_VERSION);

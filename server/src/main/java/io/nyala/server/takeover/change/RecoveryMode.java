@@ -10,8 +10,9 @@ import io.nyala.planner.parser.Statement;
 import java.util.List;
 
 /**
- * How a statement is continued after its coordinator has failed. A statement that this class does
- * not list gets {@link #UNTRACEABLE}, so a statement type that was forgotten here never runs twice.
+ * Says how another coordinator continues a statement after the statement's coordinator has failed.
+ * A statement that this class does not list gets {@link #UNTRACEABLE}, so a statement type that was
+ * forgotten here never runs twice.
  */
 enum RecoveryMode {
   /** The statement is idempotent, so it simply runs again. */

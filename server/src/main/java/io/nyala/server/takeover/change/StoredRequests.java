@@ -16,8 +16,8 @@ import java.util.TreeMap;
  */
 final class StoredRequests {
   /**
-   * The longest request that is stored. A character takes up to three bytes, and the ZooKeeper
-   * record also needs room for the list of the statement's changes.
+   * The maximum length of a stored request, including its settings. A character takes up to three
+   * bytes, and the ZooKeeper record also needs room for the list of the statement's changes.
    */
   private static final int MAX_CHARACTERS = 100_000;
 
@@ -36,7 +36,10 @@ final class StoredRequests {
     }
   }
 
-  /** Returns the stored form; empty if another coordinator could not run the statement. */
+  /**
+   * Returns the stored form of a request. Empty if another coordinator cannot run the statement,
+   * because the session cannot be taken over, or the request is too long or uploads files.
+   */
   static Optional<Request> of(Session session, StatementRequest request) {
     long characters = request.text().length();
     for (Map.Entry<String, String> setting : request.settings().entrySet()) {

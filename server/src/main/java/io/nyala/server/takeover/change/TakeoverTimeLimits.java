@@ -10,7 +10,8 @@ import java.time.Duration;
  *     change to the metastore or HDFS
  * @param inFlightCallWait how long a coordinator that takes a statement over waits for changes that
  *     the former owner may have sent; longer than {@code sendTimeLimit}
- * @param lookupTimeout how long the lookup of an outcome is retried
+ * @param lookupTimeout how long a coordinator retries the lookup of whether a statement's changes
+ *     took effect
  */
 public record TakeoverTimeLimits(
     Duration sendTimeLimit, Duration inFlightCallWait, Duration lookupTimeout) {

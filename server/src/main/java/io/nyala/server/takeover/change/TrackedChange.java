@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a statement that may change something, from its arrival at this coordinator until its
+ * Tracks a statement that may have side effects, from its arrival at this coordinator until its
  * ZooKeeper record is deleted. A thread that starts an operation for the statement must hold this
  * object's monitor. Thread-safe.
  */
@@ -67,7 +67,7 @@ final class TrackedChange {
     }
   }
 
-  /** Reports that a thread begins to work for the statement; {@link #unmarkBusy} must follow. */
+  /** Records that a thread begins to work on the statement; {@link #unmarkBusy} must follow. */
   void markBusy() {
     workingThreads.incrementAndGet();
   }
@@ -76,7 +76,10 @@ final class TrackedChange {
     workingThreads.decrementAndGet();
   }
 
-  /** Returns whether a thread works for the statement, even if its operation is closed. */
+  /**
+   * Returns whether a thread is working on the statement. That is possible even after the
+   * statement's operation was closed.
+   */
   boolean isBusy() {
     return workingThreads.get() > 0;
   }

@@ -38,7 +38,7 @@ public final class ContinuableRead implements OperationAttachment {
   private final AtomicReference<@Nullable Consumer<FetchPosition>> deferredStart =
       new AtomicReference<>();
 
-  /** Orders the fetches. It is held while a fetch waits for rows. */
+  /** Lets only one fetch run at a time. A fetch holds this lock while it waits for rows. */
   private final Object fetchLock = new Object();
 
   /** Whether the read was taken over and the client has not yet sent a valid position. */
@@ -91,6 +91,9 @@ public final class ContinuableRead implements OperationAttachment {
     deferredStart.set(start);
   }
 
+  /**
+   * Records that the read's request is stored in a shared file, which the final close must delete.
+   */
   void markRequestStored() {
     mayHaveOtherFiles = true;
   }
@@ -103,7 +106,7 @@ public final class ContinuableRead implements OperationAttachment {
     inheritedFileId = fileId;
   }
 
-  /** Starts a read that was taken over, unless it has started. Does not wait. */
+  /** Starts a read that was taken over, unless the read has already started. Does not wait. */
   public void start(Optional<FetchPosition> position) {
     Consumer<FetchPosition> start = deferredStart.getAndSet(null);
     if (start != null) {
@@ -125,7 +128,8 @@ public final class ContinuableRead implements OperationAttachment {
       throw new NyalaException(
           ErrorCode.TAKEOVER_FAILED,
           "The result cannot be continued. Its coordinator was lost, and the client has not said"
-              + " which rows it has received. That needs Nyala's JDBC driver, or Hive's JDBC driver"
+              + " which rows it has received. Continuing a result requires Nyala's JDBC driver,"
+              + " or Hive's JDBC driver"
               + " over HTTP with a balancer that passes the cookie "
               + PositionCookie.NAME
               + ". Discard the fetched rows and run the query again.");
@@ -148,7 +152,7 @@ public final class ContinuableRead implements OperationAttachment {
         && operation.failure().isEmpty();
   }
 
-  /** Returns the position of a client that has just been told the columns of the result. */
+  /** Returns the position of a client that has just received the schema of the result. */
   public FetchPosition positionAfterColumns(FetchPosition before, ResultSchema schema) {
     requireSameColumns(before, digestOf(schema));
     return new FetchPosition(before.rows(), digestOf(schema), before.fileId(), before.isEnd());

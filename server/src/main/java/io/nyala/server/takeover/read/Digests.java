@@ -7,8 +7,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Computes 64-bit digests with which a coordinator checks that a statement has the same columns,
- * definitions and access rules as on the coordinator that began the statement.
+ * Computes 64-bit digests with which a coordinator checks that a statement has the same result
+ * columns, temporary objects (tables, functions and macros) and access rules as on the coordinator
+ * that began the statement.
  */
 final class Digests {
   private Digests() {}

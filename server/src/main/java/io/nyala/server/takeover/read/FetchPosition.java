@@ -28,7 +28,10 @@ public record FetchPosition(RowPosition rows, long schemaDigest, long fileId, bo
   /** The length of an encoded position, before Base64 is applied. */
   private static final int BYTES = 2 + 5 * Long.BYTES;
 
-  /** Returns the position as text that needs no quotes in a cookie. {@link #START} is empty. */
+  /**
+   * Returns the position as text that needs no quotes in a cookie. {@link #START} is encoded as the
+   * empty string.
+   */
   public String encode() {
     if (equals(START)) {
       return "";
@@ -57,7 +60,8 @@ public record FetchPosition(RowPosition rows, long schemaDigest, long fileId, bo
     try {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
       if (bytes.remaining() != BYTES || bytes.get() != FORMAT_VERSION) {
-        throw new IllegalArgumentException("The position has another length or format");
+        throw new IllegalArgumentException(
+            "The encoded position has an unexpected length or format version");
       }
       boolean isEnd = bytes.get() == 1;
       RowPosition rows = new RowPosition(bytes.getLong(), bytes.getLong(), bytes.getLong());
@@ -65,7 +69,7 @@ public record FetchPosition(RowPosition rows, long schemaDigest, long fileId, bo
     } catch (IllegalArgumentException e) {
       throw new NyalaException(
           ErrorCode.PROTOCOL_ERROR,
-          "The client has sent a position in the result that this server cannot read. Run the query"
+          "The client has sent a fetch position that this server cannot read. Run the query"
               + " again.",
           e);
     }

@@ -14,7 +14,10 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 
-/** Shared files in a directory of HDFS. Only the service user can read them. */
+/**
+ * Stores in an HDFS directory the files that coordinators share so that one coordinator can
+ * continue the query results of another. Only the service user can read the files.
+ */
 public final class HdfsSharedFiles implements SharedFiles {
   private static final FsPermission OWNER_ONLY = new FsPermission((short) 0600);
   private static final int BUFFER_BYTES = 64 << 10;

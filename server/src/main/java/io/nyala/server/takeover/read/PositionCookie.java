@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * continue the result after the first coordinator is lost.
  *
  * <p>Hive's drivers send no position, but they do return cookies. A cookie arrives in the same HTTP
- * response as its page of rows, so a client receives both or neither.
+ * response as the page of rows that it describes, so a client receives both or neither.
  *
  * <p>The value is {@code session~number~operation.position~…}. The number is Thrift's sequence
  * number of the call whose response set the cookie. A position is trusted only in the call with the
@@ -72,7 +72,10 @@ public final class PositionCookie {
     callNumber = number;
   }
 
-  /** Returns whether the client numbers its calls. Other clients get no cookie. */
+  /**
+   * Returns whether the client sends Thrift sequence numbers. A client that sends none gets no
+   * cookie.
+   */
   public boolean isUsable() {
     return callNumber > 0;
   }

@@ -20,7 +20,8 @@ import java.util.TreeSet;
  * @param text the statement as the client sent it; a short name for a metadata call
  * @param database the session's current database when the read began
  * @param settings the settings and variables of session and statement when the read began
- * @param definitionsDigest see {@link #definitionsDigest(StatementSession, String)}
+ * @param definitionsDigest a digest of the temporary tables, functions and macros that the
+ *     statement names; see {@link #definitionsDigest(StatementSession, String)}
  * @param latestTableChange the sequence number of the session's latest change to a table when the
  *     read began; 0 if there was none. The second run uses this number to detect whether the
  *     session has changed the read's tables since then

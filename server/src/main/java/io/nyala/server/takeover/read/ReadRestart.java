@@ -31,7 +31,9 @@ record ReadRestart(
     ResultStore store,
     Clock clock) {
 
-  /** The session with the database that was current when the read began. */
+  /**
+   * A view of the session whose current database is the one that was current when the read began.
+   */
   private record SessionInDatabase(StatementSession session, String currentDatabase)
       implements SessionWrapper {}
 

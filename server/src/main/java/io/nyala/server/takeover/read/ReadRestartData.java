@@ -18,11 +18,13 @@ import java.util.zip.InflaterInputStream;
  * handle with each call, so another coordinator can run the read again from this data after the
  * first coordinator is lost.
  *
- * @param sessionObjectId a random id of the in-memory session object that started the read. The id
- *     helps to recognize closed operations. If the handle returns to the same object, which no
- *     longer knows it, the operation was closed and must not run again. The exception is a session
- *     that has moved away and back.
- * @param content the encoded {@link ReadRequest}, as {@code form} says
+ * @param sessionObjectId a random id of the in-memory session object that started the read. A
+ *     session keeps its session id on every coordinator, but each coordinator has its own session
+ *     object. If a call finds no open operation and reaches the session object with this id, the
+ *     read was closed and must not run again. The exception is a read that was closed only because
+ *     its session moved to another coordinator; such a read may run again if the session returns.
+ * @param content the encoded {@link ReadRequest}, plain or compressed according to {@code form};
+ *     empty if the request is in a file
  */
 @SuppressWarnings("ArrayRecordComponent") // equals() is never called on this record
 record ReadRestartData(

@@ -56,7 +56,10 @@ public final class ReadTakeover implements OperationTakeover {
   private final Map<Session, SessionReads> readsBySession =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** The state that this coordinator keeps about the reads of one session object. */
+  /**
+   * The state that this coordinator keeps about the reads of one session object, that is, one
+   * in-memory {@code Session}.
+   */
   private static final class SessionReads {
     /** A random id. Each handle that the session object creates contains this id. */
     final long sessionObjectId;
@@ -165,7 +168,7 @@ public final class ReadTakeover implements OperationTakeover {
               session.latestTableChange(),
               effectiveTimeoutSeconds(request.timeout().toSeconds(), settings));
     } catch (NyalaException e) {
-      return; // the compilation runs into the same error, and reports it
+      return; // compiling the statement fails with the same error and reports it
     }
     attachRequest(operation, read);
     // A client that resends a request never received the handle of the first operation. The client
@@ -244,7 +247,7 @@ public final class ReadTakeover implements OperationTakeover {
       throw closedError(id);
     }
     LOG.info(
-        "query {} of {} is taken over from another coordinator",
+        "taking over query {} of user {} from another coordinator",
         data.queryId(),
         session.identity().user());
     return Optional.of(

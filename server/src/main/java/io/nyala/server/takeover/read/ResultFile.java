@@ -23,14 +23,16 @@ import java.util.Optional;
  */
 record ResultFile(SharedFiles files, String name, MessageCipher cipher) {
   /**
-   * Holds a row number, then the hashes of consecutive rows from that row on. Such a record
-   * overrides the hashes that earlier records stored for the same row and all later rows.
+   * A record of this type holds a row number, then the hashes of consecutive rows from that row on.
+   * Such a record overrides the hashes that earlier records stored for the same row and all later
+   * rows.
    */
   static final byte HASHES = 1;
 
   /**
-   * The row count and the two checksums of the rows before the first stored row, then the digest of
-   * the privileges, row filters and masks under which the rows were computed.
+   * A record of this type holds the row count and the two checksums of the rows before the first
+   * stored row, then the digest of the privileges, row filters and masks under which the rows were
+   * computed.
    */
   static final byte ROWS_BEGIN = 2;
 
@@ -102,7 +104,7 @@ record ResultFile(SharedFiles files, String name, MessageCipher cipher) {
       this.in = in;
     }
 
-    /** Returns the next record, beginning with its type; empty after the last intact one. */
+    /** Returns the next record, beginning with its type; empty after the last intact record. */
     Optional<ByteBuffer> next() throws IOException {
       byte[] header = in.readNBytes(Integer.BYTES);
       int length = header.length < Integer.BYTES ? -1 : ByteBuffer.wrap(header).getInt();

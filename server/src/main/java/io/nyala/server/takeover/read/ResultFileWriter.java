@@ -69,8 +69,8 @@ final class ResultFileWriter {
   private boolean wasTaskSubmitted;
 
   /**
-   * Whether a wait timed out or the write task was rejected. Later fetches do not wait until the
-   * file has caught up with the client.
+   * Whether a wait timed out or the write task was rejected. While this is true, fetches return
+   * without waiting. It becomes false again once the file has caught up with the client.
    */
   private boolean hasWaitTimedOut;
 

@@ -116,7 +116,7 @@ public final class ResultStore implements AutoCloseable {
   /**
    * Begins to look for other coordinators, and to remove the files of sessions that have ended.
    *
-   * @param sessionExists returns whether the session with a key may still be used
+   * @param sessionExists takes a session key, and returns whether that session may still be used
    */
   public void start(Predicate<String> sessionExists) {
     var unused =
@@ -148,7 +148,7 @@ public final class ResultStore implements AutoCloseable {
     }
   }
 
-  /** Removes the files of all sessions that do not exist. */
+  /** Removes the files of all sessions that no longer exist. */
   void sweep(Predicate<String> sessionExists) {
     try {
       for (String name : files.list()) {
@@ -197,8 +197,8 @@ public final class ResultStore implements AutoCloseable {
   }
 
   /**
-   * Like {@link #submit}, for a task that closes a file and must therefore not be dropped. Returns
-   * false only after this store was closed.
+   * Runs a task like {@link #submit}, but ignores the queue limit. Use it for a task that closes a
+   * file and must therefore not be dropped. Returns false only after this store was closed.
    */
   boolean submitWithoutLimit(Runnable task) {
     try {
@@ -286,7 +286,10 @@ public final class ResultStore implements AutoCloseable {
               try {
                 files.delete(name);
               } catch (IOException | RuntimeException e) {
-                LOG.debug("Cannot remove the stored result {}; a later sweep will", name, e);
+                LOG.debug(
+                    "Cannot remove the stored result {}; a later periodic cleanup will remove it",
+                    name,
+                    e);
               }
             });
   }

@@ -85,8 +85,9 @@ record ResumedStatement(
   }
 
   /**
-   * Refuses a second run that would see what the session has written after the query began. A
-   * client that inserts into the table that it reads would otherwise get its own new rows.
+   * Refuses a second run if the session has changed one of the query's tables since the query
+   * began. Otherwise, a client that inserts into the table that it is reading would get its own new
+   * rows.
    */
   private void requireTablesUnchangedBySession() {
     List<TableName> tables =
@@ -102,8 +103,8 @@ record ResumedStatement(
   }
 
   /**
-   * Loads the stored row hashes into the result spool, and returns the rows that the client has not
-   * received if the file holds them.
+   * Loads the stored row hashes into the result spool, which buffers the rows for the client.
+   * Returns the rows that the client has not received yet, or empty if the file cannot supply them.
    */
   private Optional<List<VectorBatch>> loadHashesAndStoredRows(
       ResultSpool spool, CancellationToken cancellation) {

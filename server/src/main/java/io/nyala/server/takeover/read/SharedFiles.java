@@ -6,7 +6,9 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * A directory that all coordinators share. Names are relative paths. Methods block. Thread-safe.
+ * Gives access to a directory that all coordinators share, so that one coordinator can continue the
+ * query results of another. File names are paths relative to that directory. Methods block.
+ * Thread-safe.
  */
 public interface SharedFiles {
   /** Creates a file and its parents. After {@code flush}, other processes can read the bytes. */

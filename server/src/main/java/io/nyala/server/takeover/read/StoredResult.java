@@ -65,7 +65,8 @@ final class StoredResult {
       }
       case ResultFile.ROWS -> batches.add(PageCodec.decode(record.slice()));
       case ResultFile.ROWS_END -> hasAllRows = true;
-      default -> throw new IOException("The file has a record of a later version of Nyala");
+      default ->
+          throw new IOException("The file contains a record type of a later version of Nyala");
     }
   }
 

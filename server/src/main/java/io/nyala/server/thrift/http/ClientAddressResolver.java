@@ -18,7 +18,10 @@ import org.eclipse.jetty.server.Request;
  * ignored if the TCP peer is not a trusted proxy. Immutable.
  */
 final class ClientAddressResolver {
-  /** A number from 0 to 255. Java would look up an address with a larger number in DNS. */
+  /**
+   * Matches one part of an IPv4 address, a number from 0 to 255. With a larger number, Java would
+   * treat the address as a host name and look it up in DNS.
+   */
   private static final String IPV4_PART = "(?:25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
 
   private static final Pattern IP_LITERAL =
@@ -33,7 +36,7 @@ final class ClientAddressResolver {
     this.trustedProxies = new MachineList(trustedProxies);
   }
 
-  /** Returns the address of a request's client; empty if it is invalid. */
+  /** Returns the address of a request's client; empty if the address is invalid. */
   Optional<String> resolve(Request request) {
     if (!(request.getConnectionMetaData().getRemoteSocketAddress()
         instanceof InetSocketAddress remote)) {

@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
  * out_http retries only 503. Logstash retries 429, 500 and 502 to 504. Fluent Bit and Vector retry
  * 408, 429 and 5xx.
  *
- * <p>A browser sends its user's Kerberos credentials even with a request from another site's page.
- * Three rules prevent such a page from posting rows (cross-site request forgery). Requests with an
- * Origin header are refused. {@link BatchFormat} accepts only media types that need a CORS
+ * <p>A browser sends its user's Kerberos credentials even if a page of another site has caused the
+ * request. Three rules prevent such a page from posting rows (cross-site request forgery). Requests
+ * with an Origin header are refused. {@link BatchFormat} accepts only media types that need a CORS
  * preflight request. Cookies do not count as a login.
  *
  * <p>Runs on Jetty's threads, and is allowed to block them.
@@ -270,8 +270,8 @@ final class IngestHandler extends Handler.Abstract {
   }
 
   /**
-   * Prepares the response, and returns its body. The error message is not logged, because it may
-   * quote rows.
+   * Sets the status and headers of an error response, and returns its JSON body. The error message
+   * is not logged, because it may quote rows.
    */
   private static String prepareErrorResponse(Response response, BatchRefusal refusal) {
     LOG.debug("A batch was refused with the status {}", refusal.status());

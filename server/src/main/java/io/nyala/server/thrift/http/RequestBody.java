@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 
-/** Reads the body of a request. No thread waits while the client sends nothing. */
+/** Reads the body of an HTTP request asynchronously, so a slow client does not block a thread. */
 final class RequestBody {
   private final Request request;
   private final int maxBytes;
@@ -16,7 +16,7 @@ final class RequestBody {
   private byte[] bytes = new byte[0];
   private int length;
 
-  /** The body exceeds the limit. */
+  /** Reports that the body has more than the allowed number of bytes. */
   static final class TooLargeException extends Exception {
     private static final long serialVersionUID = 1;
   }

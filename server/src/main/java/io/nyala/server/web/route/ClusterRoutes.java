@@ -45,7 +45,7 @@ public final class ClusterRoutes {
    * The sources of the cluster's state.
    *
    * @param self the coordinator that serves the request
-   * @param hdfs may block for several seconds
+   * @param hdfs reads the state of HDFS; may block for several seconds
    */
   public record ClusterSources(
       RegisteredCoordinator self,
@@ -57,10 +57,9 @@ public final class ClusterRoutes {
   private record CoordinatorRow(String name, String version, String state, boolean isSelf) {}
 
   /**
-   * One executor.
+   * One row of the table of executors. @param unusedBecause why this coordinator gives the executor
+   * no work; empty if the executor can get work
    *
-   * @param unusedBecause why this coordinator gives the executor no work; empty if the executor can
-   *     get work
    * @param load empty if the executor did not answer, or if the user may not see the load
    */
   private record ExecutorRow(

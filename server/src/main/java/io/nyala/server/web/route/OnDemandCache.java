@@ -43,7 +43,10 @@ final class OnDemandCache<T> {
   @GuardedBy("this")
   private long valueReadAtMillis;
 
-  /** The earliest time for the next read. It also delays the next read after a failure. */
+  /**
+   * The earliest time for the next read. A failed read advances this time too, so a failing source
+   * is not asked more often.
+   */
   @GuardedBy("this")
   private long nextReadAtMillis = Long.MIN_VALUE;
 

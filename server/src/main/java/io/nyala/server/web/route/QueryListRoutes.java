@@ -30,7 +30,9 @@ public final class QueryListRoutes {
   private static final int MAX_LIMIT = 500;
   private static final long MAX_MINUTES = Duration.ofDays(3_650).toMinutes();
 
-  /** The list shows only the beginning of a statement. The page of one query shows the rest. */
+  /**
+   * The list shows only this many characters of a statement. The page of one query shows the rest.
+   */
   private static final int MAX_STATEMENT_LENGTH = 300;
 
   /** Matches a query id that can be put into an SQL string literal without escaping. */
@@ -175,7 +177,10 @@ public final class QueryListRoutes {
     return Map.of("queryId", queryId);
   }
 
-  /** Returns false if the history cannot be read, so that the error of KILL QUERY is reported. */
+  /**
+   * Returns whether the history shows that the query has ended. Returns false if the history cannot
+   * be read, so that the error of KILL QUERY is reported.
+   */
   private boolean isKnownToHaveEnded(WebRequest request, String queryId) {
     try {
       return history

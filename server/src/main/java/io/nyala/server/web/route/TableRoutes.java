@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * Serves the pages about tables: lists of databases and tables, the description of one table, the
- * health of its blocks, and its users. Each request is authorized and audited like the matching
- * SHOW or DESCRIBE statement.
+ * health of its HDFS blocks, and the users who have recently read or written it. Each request is
+ * authorized and audited like the matching SHOW or DESCRIBE statement.
  */
 public final class TableRoutes {
   private static final int MAX_LISTED_TABLES = 500;
@@ -170,7 +170,10 @@ public final class TableRoutes {
         page.warning());
   }
 
-  /** Summarizes the queries of one user, which are sorted with the newest first. */
+  /**
+   * Summarizes how one user has used a table. {@code queries} must be sorted with the newest query
+   * first.
+   */
   private static TableUser summarize(List<QueryRecord> queries, String table) {
     return new TableUser(
         queries.get(0).user(),

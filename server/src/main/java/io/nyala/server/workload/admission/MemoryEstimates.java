@@ -16,7 +16,8 @@ public final class MemoryEstimates {
   private static final long MEBIBYTE = 1 << 20;
 
   /**
-   * The default of {@code nyala.engine.memory.thread.bytes}, which each thread of a query needs.
+   * The memory that each thread of a query needs; equal to the default of {@code
+   * nyala.engine.memory.thread.bytes}.
    */
   private static final long BYTES_PER_THREAD = 16 * MEBIBYTE;
 
@@ -51,7 +52,7 @@ public final class MemoryEstimates {
    *
    * @param inputBytes the size of the files that the run reads, divided by the number of executors
    * @param splits the number of splits, divided by the number of executors
-   * @param plannedBytes the result of {@link PlanMemory#estimate}
+   * @param plannedBytes the operator memory that {@link PlanMemory#estimate} predicts from the plan
    */
   public record RunSize(long inputBytes, int splits, long plannedBytes) {}
 
@@ -93,8 +94,8 @@ public final class MemoryEstimates {
   }
 
   /**
-   * Records that a run has spilled or has run out of memory. Its real need is unknown, so the next
-   * run is granted more than twice as much.
+   * Records that a run has spilled or has run out of memory. The run's real memory need is unknown,
+   * so the next run is granted more than twice {@code grantedBytes}.
    */
   public synchronized void recordShortage(StatementKey key, RunSize size, long grantedBytes) {
     store(key, new Measurement((double) grantedBytes, size.inputBytes()));

@@ -20,7 +20,10 @@ public final class PlanMemory {
   /** The bytes that a hash table or a sort needs for each row, beyond the row's values. */
   private static final double OVERHEAD_BYTES_PER_ROW = 24;
 
-  /** An ORC or Parquet writer buffers a whole stripe or row group before it writes. */
+  /**
+   * The memory of a table writer. An ORC or Parquet writer buffers a whole stripe or row group
+   * before it writes.
+   */
   private static final double WRITER_BYTES = 64 << 20;
 
   private final Map<Integer, NodeDetail> details;
@@ -33,9 +36,10 @@ public final class PlanMemory {
   }
 
   /**
-   * Returns the estimated bytes on the executor that holds the most.
+   * Returns the estimated memory in bytes on the executor that needs the most memory.
    *
-   * @param details the row estimates by plan node id. A node without an estimate counts as empty
+   * @param details the row estimates by plan node id. A node without an estimate is assumed to
+   *     produce no rows
    */
   public static long estimate(
       DistributedPlan plan, Map<Integer, NodeDetail> details, int executorCount) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 public final class PoolQueueWait {
   private static final long CHECK_INTERVAL_MILLIS = 200;
 
-  /** The minimum time between two lines about the wait in the client's log. */
+  /** The minimum time between two messages that tell the client about the wait. */
   private static final long LOG_INTERVAL_MILLIS = 5_000;
 
   private final PoolQueues queues;

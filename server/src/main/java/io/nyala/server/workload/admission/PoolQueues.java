@@ -28,9 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * listing covers all changes since the previous one. The arrival or end of a query takes constant
  * time on the query's thread.
  *
- * <p>A query asks for its place and all its memory in one step, and never asks for more while it
- * runs. A running query therefore never waits for a waiting query, which rules out deadlocks.
- * Thread-safe.
+ * <p>A query asks for its place among the running queries and for all its memory in one step, and
+ * never asks for more while it runs. A running query therefore never waits for a waiting query,
+ * which rules out deadlocks. Thread-safe.
  */
 public final class PoolQueues {
   private final SharedQueue queue;

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * A running or waiting query in the queue that all coordinators share.
  *
- * @param id unique in the cluster
+ * @param id the entry's id, which is unique in the cluster
  * @param memoryBytes the memory that is set aside for the query on each executor; 0 if its pool has
  *     no memory limit
  */

@@ -6,7 +6,10 @@ import io.nyala.security.audit.AuditRecord.Requester;
 import java.time.InstantSource;
 import java.util.List;
 
-/** Records requests to read or change the pool definitions in the audit log. Thread-safe. */
+/**
+ * Writes audit records for changes to the resource pool definitions, and for refused requests to
+ * read or change them. Thread-safe.
+ */
 public record PoolAudit(AuditLog log, InstantSource clock) {
   /**
    * Records a change before it is stored. The JSON document is stored in the audit record's reason
@@ -21,7 +24,7 @@ public record PoolAudit(AuditLog log, InstantSource clock) {
     log.record(createRecord(requester, "alter", true, reason + ": " + document));
   }
 
-  /** Records the refusal of a user who is not an administrator. */
+  /** Records that a request was refused because its user is not an administrator. */
   void recordDenial(Requester requester, String action) {
     boolean unused =
         log.offer(createRecord(requester, action, false, "the user is not an administrator"));

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the pool definitions from a file to the {@link PoolStore} whenever the file's content
  * changes. At startup, the file is copied only if it is newer than the stored definitions. A
- * restart therefore does not undo a later change that came by REST or from another coordinator's
- * file. One thread calls {@link #check} periodically.
+ * restart therefore does not undo a later change that was made through the REST interface or in
+ * another coordinator's file. One thread calls {@link #check} periodically.
  */
 public final class PoolFile {
   public static final ConfigKey<String> PATH =
@@ -106,7 +106,8 @@ public final class PoolFile {
       lastSeenContent = text;
     } else if (lastSeenContent == null && modifiedAtMillis <= stored.changedAtMillis()) {
       LOG.warn(
-          "The pool file {} is not applied, because {} has changed the pools later. Edit the"
+          "The pool file {} is not applied, because {} changed the pools after the file was last"
+              + " modified. Edit the"
               + " file to apply it.",
           path,
           stored.changedBy());

@@ -20,10 +20,11 @@ import java.util.function.Supplier;
 
 /**
  * Describes the resource pools with their current load, for the REST interface and for {@code
- * sys.pools}. Personal pools are left out. Thread-safe.
+ * sys.pools}. The report leaves out personal pools, which are the default pools of users who are
+ * assigned to no named pool. Thread-safe.
  *
- * @param coordinatorLoads returns the queries of this coordinator that run or wait for a slot, by
- *     pool
+ * @param coordinatorLoads returns, for each pool, how many queries of this coordinator run or wait
+ *     for a slot
  */
 public record PoolReport(
     ActivePools pools, PoolQueues queues, Supplier<Map<String, PoolLoad>> coordinatorLoads) {

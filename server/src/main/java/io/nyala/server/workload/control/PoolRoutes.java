@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * {@link HttpKeys#ADMINISTRATORS} may replace them. Reading the definitions is also restricted to
  * these users, because the rules contain the names of users and groups.
  *
- * @param fileProblem returns why this coordinator has refused its pool file, if it has
+ * @param fileProblem returns why this coordinator cannot apply its file of pool definitions; empty
+ *     if there is no problem
  */
 public record PoolRoutes(
     PoolStore store,

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the cluster's pool definitions in one ZooKeeper record, and applies them on this
  * coordinator. Each coordinator calls {@link #refresh} periodically. If ZooKeeper is down or the
- * record is missing or unreadable, the coordinator keeps the definitions that it has. Thread-safe.
+ * record is missing or unreadable, the coordinator keeps its current definitions. Thread-safe.
  */
 public final class PoolStore {
   private static final Logger LOG = LoggerFactory.getLogger(PoolStore.class);

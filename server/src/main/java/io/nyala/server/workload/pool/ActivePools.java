@@ -24,7 +24,8 @@ public final class ActivePools {
   private volatile PoolDefinitions definitions = PoolDefinitions.EMPTY;
 
   /**
-   * @param sitePools the pools and administrators that the site file configures
+   * @param sitePools the pools and administrators from the site file, which is the server's
+   *     configuration file
    */
   public ActivePools(Pools sitePools) {
     this.sitePools = sitePools;
@@ -62,7 +63,7 @@ public final class ActivePools {
     return definitions.selectsByStatementKind();
   }
 
-  /** Returns all pools except the personal ones. */
+  /** Returns all pools except the personal pools of single users. */
   public List<ResourcePool> namedPools() {
     PoolDefinitions current = definitions;
     List<ResourcePool> pools = new ArrayList<>(current.pools());

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Reads the fields of one JSON object in a pool definition. Unknown fields are refused, so that a
- * misspelled limit or condition cannot go unnoticed. Each error names the place of the wrong value.
+ * misspelled limit or condition cannot go unnoticed. Each error names the path of the wrong value
+ * in the document.
  */
 final class JsonFields {
   private static final int MAX_QUOTED_LENGTH = 80;
@@ -91,7 +92,10 @@ final class JsonFields {
     return object.path(field).booleanValue();
   }
 
-  /** Returns the names in a list. The field may be missing, but the list must not be empty. */
+  /**
+   * Returns the names in a list field. A missing field yields no names, but an explicit empty list
+   * is an error.
+   */
   List<String> names(String field) {
     if (!has(field)) {
       return List.of();
@@ -109,7 +113,7 @@ final class JsonFields {
     return new JsonFields(object.path(field), pathOf(field), knownFields);
   }
 
-  /** Returns the objects in a list, which may be empty but must be present. */
+  /** Returns the objects in a list field. The field must be present, but its list may be empty. */
   List<JsonFields> objects(String field, int maxCount, List<String> knownFields) {
     JsonNode list = object.path(field);
     if (!list.isArray() || list.size() > maxCount) {

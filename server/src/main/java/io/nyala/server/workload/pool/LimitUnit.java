@@ -61,7 +61,7 @@ public enum LimitUnit {
         .findFirst();
   }
 
-  /** Writes an amount with the largest suffix that represents the amount exactly. */
+  /** Formats an amount with the largest suffix that represents the amount exactly. */
   public String format(long amount) {
     Suffix suffix =
         suffixes.stream()

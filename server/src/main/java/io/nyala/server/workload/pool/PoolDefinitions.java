@@ -28,8 +28,8 @@ public record PoolDefinitions(List<ResourcePool> pools, List<PoolRule> rules) {
    * Selects the pool of a statement. A pool that the session asks for takes precedence if a rule
    * with {@link PoolRule#onRequest} permits the request. Otherwise the first matching rule applies.
    *
-   * <p>Other rules never permit a request. If they did, every user could leave a restricted pool by
-   * asking for the pool of a later, more general rule.
+   * <p>A rule without {@code onRequest} never permits such a request. If it did, every user could
+   * leave a restricted pool by asking for the pool of a later, more general rule.
    *
    * @return empty if no rule matches
    */

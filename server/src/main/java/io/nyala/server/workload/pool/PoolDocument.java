@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * The pool definitions as a JSON document. The pool file, the REST interface and the copy in
- * ZooKeeper all use this format. {@link PoolDocumentReader} reads it.
+ * ZooKeeper all use this format. {@link PoolDocumentReader} parses the document.
  *
  * @param revision counts the changes of the cluster's definitions; 0 if the document has no
  *     revision

@@ -47,7 +47,8 @@ public final class PoolDocumentReader {
   /**
    * Reads a document that an administrator has written.
    *
-   * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION, with the place and the cause
+   * @throws io.nyala.spi.error.NyalaException INVALID_CONFIGURATION if the document is invalid; the
+   *     message says where and why
    */
   public static PoolDocument read(String text) {
     if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
@@ -109,7 +110,8 @@ public final class PoolDocumentReader {
     if (!POOL_NAME.matcher(name).matches()) {
       throw fields.wrongValue(
           "name",
-          "1 to 64 letters, digits, dots, hyphens or underscores, beginning with a letter or digit");
+          "1 to 64 letters, digits, dots, hyphens or underscores, beginning with a letter or"
+              + " digit");
     }
     if (name.startsWith(PoolRequest.ROOT_PREFIX)) {
       throw fields.wrongValue("name", "written without the prefix \"root.\"");
@@ -167,8 +169,7 @@ public final class PoolDocumentReader {
     for (PoolLimit limit : List.of(PoolLimit.QUEUED_QUERIES, PoolLimit.QUEUE_TIME)) {
       if (pool.has(limit) && !hasQueue) {
         throw invalidDefinition(
-            ("pool %s has the limit %s, but its queries never wait; add runningQueries or memory"
-                    + " with the action wait")
+            ("pool %s has the limit %s, but its queries never wait; add the limit runningQueries or memory with the action wait")
                 .formatted(pool.name(), limit.jsonName()));
       }
     }

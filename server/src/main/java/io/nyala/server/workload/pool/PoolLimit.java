@@ -12,9 +12,9 @@ import java.util.List;
 
 /** The limits that a resource pool can have, each with its unit and its possible actions. */
 public enum PoolLimit {
-  /** The queries of the pool that run at the same time, on all coordinators together. */
+  /** The number of the pool's queries that run at the same time, on all coordinators together. */
   RUNNING_QUERIES("runningQueries", COUNT, 1, WAIT, REFUSE),
-  /** The queries that wait in the pool's queue, on all coordinators together. */
+  /** The number of queries that wait in the pool's queue, on all coordinators together. */
   QUEUED_QUERIES("queuedQueries", COUNT, 0, REFUSE),
   /** The time for which a query waits in the pool's queue. */
   QUEUE_TIME("queueTime", MILLISECONDS, 1, WARN, REFUSE),
@@ -24,7 +24,7 @@ public enum PoolLimit {
   QUERY_MEMORY("queryMemory", BYTES, 1 << 20, LimitAction.SPILL),
   /** The time from the arrival of a statement to its end, without its waits in queues. */
   RUN_TIME("runTime", MILLISECONDS, 1, WARN, CANCEL),
-  /** The rows that a query returns to its client. */
+  /** The number of rows that a query returns to its client. */
   ROWS_RETURNED("rowsReturned", COUNT, 0, WARN, CANCEL),
   /**
    * The bytes that the scans of a query read. REFUSE is checked before the query starts, against
@@ -32,7 +32,7 @@ public enum PoolLimit {
    * really reads.
    */
   BYTES_SCANNED("bytesScanned", BYTES, 0, WARN, REFUSE, CANCEL),
-  /** The partitions from which the scans of a query read files. */
+  /** The number of partitions from which the scans of a query read files. */
   PARTITIONS("partitions", COUNT, 0, WARN, REFUSE),
   /** The bytes that a query spills to the disks of all executors together. */
   SPILL("spill", BYTES, 0, WARN, CANCEL);

@@ -11,7 +11,8 @@ import java.util.function.Function;
  * The facts about a session from which the resource pool of a statement is selected. The user and
  * the groups are authenticated. The client can choose the other values freely.
  *
- * @param application the name that the client has given for itself; empty if it has given none
+ * @param application the application name that the client has reported; empty if it has reported
+ *     none
  * @param requestedPool the pool that the session asks for; empty if it asks for none
  */
 public record PoolRequest(
@@ -23,7 +24,7 @@ public record PoolRequest(
    *   <li>{@code REQUEST_POOL} is Impala's query option.
    *   <li>Hive's JDBC driver sends the URL parameter {@code wmPool} as the variable {@code wmpool}
    *       (HiveConnection.openSession).
-   *   <li>The other settings name the YARN queue of a job of Tez or MapReduce.
+   *   <li>The other settings name the YARN queue of a Tez or MapReduce job.
    * </ul>
    */
   private static final List<String> POOL_SETTINGS =

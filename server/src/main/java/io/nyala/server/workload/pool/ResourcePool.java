@@ -54,7 +54,7 @@ public record ResourcePool(
     return has(limit) ? Collections.min(limits.get(limit).values()) : UNLIMITED;
   }
 
-  /** Names a threshold for a message, as in "the limit runTime of pool etl (10m)". */
+  /** Describes a threshold for use in a message, as in "the limit runTime of pool etl (10m)". */
   public String describe(PoolLimit limit, LimitAction action) {
     return "the limit %s of pool %s (%s)"
         .formatted(limit.jsonName(), name(), limit.unit().format(threshold(limit, action)));

@@ -32,6 +32,7 @@ public final class AvroTableSchema {
   /** The property with the URL of the schema. */
   public static final String SCHEMA_URL_KEY = "avro.schema.url";
 
+  /** A schema property with this value counts as not set. */
   private static final String UNSET_PROPERTY_VALUE = "none";
 
   /**

@@ -367,7 +367,8 @@ public final class CommitLog {
           ErrorCode.STORAGE_ERROR,
           "The temporary file "
               + temporary
-              + " was deleted as abandoned, because this coordinator did not rename it within "
+              + " was considered abandoned and was deleted, because this coordinator did not"
+              + " rename it within "
               + AbandonedFiles.MINIMUM_AGE.toSeconds()
               + " seconds; run the statement again");
     }
@@ -375,8 +376,8 @@ public final class CommitLog {
 
   /**
    * Deletes the temporary files of coordinators that died while they wrote a record or a note. Call
-   * it periodically. If a file's writer was only paused, the writer can no longer rename the
-   * deleted file, and its statement fails.
+   * this method periodically. If a file's writer was only paused, the writer can no longer rename
+   * the deleted file, and its statement fails.
    */
   public void deleteAbandonedTemporaryFiles() {
     List<FileStatus> temporaryFiles =
@@ -436,14 +437,14 @@ public final class CommitLog {
         "Another write to table " + table + " is still in progress; try again in a minute");
   }
 
-  /** Writes a note that a directory is going to be moved. */
+  /** Writes the note that announces the move of a directory. */
   public void begin(DirectoryMove.OwnedMove move) {
     writeNote(path(move.move()), move.encode());
   }
 
   /**
-   * Deletes the note about a move. Called once the directory's actual location matches its location
-   * in the metastore.
+   * Deletes the note about a move. Call this method once the directory's actual location matches
+   * its location in the metastore.
    */
   public void deleteMoveNote(DirectoryMove move) {
     hdfs.delete(path(move));
@@ -501,8 +502,8 @@ public final class CommitLog {
   }
 
   /**
-   * Returns the files in the commit directory whose names end with {@code suffix}. Used to find
-   * notes.
+   * Returns the files in the commit directory whose names end with {@code suffix}. Each kind of
+   * note has its own suffix.
    */
   public List<Path> listNotes(String suffix) {
     return filesWithSuffix(list(), suffix);

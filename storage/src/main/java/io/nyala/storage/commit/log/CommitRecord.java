@@ -24,7 +24,7 @@ import java.util.zip.CRC32;
  *     lockId} to determine whether that coordinator is still working on the write
  * @param lockId id of the write's metastore lock; 0 if locks are turned off
  * @param hdfsUser the user that every coordinator impersonates in HDFS when it performs a step of
- *     this write; empty for the service user
+ *     this write; empty if the write runs as Nyala's own service user
  * @param tables one change for each target (a table or directory that the statement writes to). The
  *     list is never empty, and a table may occur several times
  * @param marksKey identifies the table whose write marks (named values that are committed with the

@@ -18,9 +18,9 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.Path;
 
 /**
- * The files that readers must ignore, according to the commit records at one moment. These are new
- * files of uncommitted writes, and replaced files that are not deleted yet. If several tables share
- * a directory, such a file is hidden in all of them. Immutable.
+ * A snapshot of the unfinished commits, which tells readers which files to ignore. The ignored
+ * files are new files of uncommitted writes, and replaced files that are not deleted yet. If
+ * several tables share a directory, such a file is hidden in all of them. Immutable.
  */
 public final class PendingCommits {
   public static final PendingCommits NONE =
@@ -169,8 +169,8 @@ public final class PendingCommits {
   }
 
   /**
-   * Throws if a directory is being moved. During the move the directory may be missing, and a query
-   * would treat it as empty and silently miss its rows.
+   * Throws if the location is in a directory that is being moved. During the move the directory may
+   * be missing, and a query would treat it as empty and silently miss its rows.
    *
    * @throws NyalaException STALE_SNAPSHOT
    */

@@ -122,7 +122,7 @@ public final class ChangedPositions {
   }
 
   /**
-   * Adds positions that a sink has reported for one data file.
+   * Adds the row positions that a writer task has reported for one data file.
    *
    * @throws NyalaException MERGE_CARDINALITY if one of the rows has already been matched
    */
@@ -149,8 +149,8 @@ public final class ChangedPositions {
   }
 
   /**
-   * Returns the heap bytes that the bitmaps of row positions use. Visits every data file, so it
-   * should not be called for each batch.
+   * Returns the heap bytes that the bitmaps of row positions use. This method visits every data
+   * file, so do not call it for each batch.
    */
   public long retainedBytes() {
     long bytes = 0;

@@ -76,7 +76,7 @@ public final class IcebergFileWriter implements FileWriter {
     return length;
   }
 
-  /** Returns the file's manifest entry. Must be called after {@link #finish}. */
+  /** Returns the file's manifest entry. Call this method only after {@link #finish}. */
   public DataFile manifestEntry() {
     return manifestEntryBuilder.build();
   }

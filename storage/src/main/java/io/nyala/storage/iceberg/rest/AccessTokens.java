@@ -68,7 +68,10 @@ final class AccessTokens {
     this.errors = new RestErrors(config.name());
   }
 
-  /** Returns a token; empty if no secret is configured. May block on the token endpoint. */
+  /**
+   * Returns a token; empty if no secret is configured. The call may block while it requests a new
+   * token from the token endpoint.
+   */
   Optional<String> currentToken() {
     if (config.secretFile().isEmpty() && config.secretAlias().isEmpty()) {
       return Optional.empty();
@@ -89,7 +92,7 @@ final class AccessTokens {
     return Optional.of(token.value);
   }
 
-  /** Discards the current token, because the catalog has rejected it. */
+  /** Discards the cached token. Call this method when the catalog has rejected the token. */
   void invalidate() {
     cachedToken = null;
   }

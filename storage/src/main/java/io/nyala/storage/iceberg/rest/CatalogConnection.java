@@ -119,9 +119,9 @@ final class CatalogConnection implements AutoCloseable {
   }
 
   /**
-   * Returns the client, and creates it on first use. Takes no lock, so that no statement waits for
-   * another statement's connection attempt. If two threads create a client at the same time, the
-   * first client is kept and the other is closed.
+   * Returns the client, and creates it on first use. This method takes no lock, so that no
+   * statement waits for another statement's connection attempt. If two threads create a client at
+   * the same time, the first client is kept and the other is closed.
    */
   private RESTSessionCatalog getOrCreateClient() {
     RESTSessionCatalog connected = client.get();
@@ -245,7 +245,8 @@ final class CatalogConnection implements AutoCloseable {
 
   /**
    * Returns the locations of all tables except {@code excluded}, including tables that SQL cannot
-   * name, such as those in nested namespaces. Loads every table of the catalog.
+   * name, such as those in nested namespaces. To find the locations, this method loads every table
+   * of the catalog.
    */
   List<String> locationsOfTablesExcept(TableName excluded) {
     TableIdentifier excludedIdentifier = requireIdentifier(excluded);
@@ -295,14 +296,16 @@ final class CatalogConnection implements AutoCloseable {
         .orElseThrow(
             () -> {
               LOG.warn(
-                  "Refused access to the table {}, because its location is outside of the permitted directories: {}",
+                  "Refused access to the table {}, because its location is outside of the"
+                      + " permitted directories: {}",
                   name,
                   table.location());
               return errors.error(
                   ErrorCode.ACCESS_DENIED,
                   "gives the table "
                       + name
-                      + " a location outside of the permitted directories. Ask an administrator to check the configuration key "
+                      + " a location outside of the permitted directories. Ask an administrator"
+                      + " to check the configuration key "
                       + config.keyName("directories"));
             });
   }

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the HTTP requests for one Iceberg REST catalog, with a timeout and a size limit for each
- * response. Redirects are not followed, so credentials go only to configured URLs. Waiting for a
- * response can be interrupted. Thread-safe.
+ * response. Redirects are not followed, so credentials go only to configured URLs. A thread that
+ * waits for a response can be interrupted. Thread-safe.
  */
 final class CatalogHttpClient {
   private static final int MAX_RESPONSE_BYTES = 64 << 20;

@@ -41,7 +41,8 @@ final class DatabaseListings implements AutoCloseable {
         names.addAll(listing.databases().get(remainingNanos, TimeUnit.NANOSECONDS));
       } catch (ExecutionException | TimeoutException e) {
         LOG.warn(
-            "Cannot list the databases of the Iceberg REST catalog {}, so they are left out of the result: {}",
+            "Cannot list the databases of the Iceberg REST catalog {}, so they are left out of"
+                + " the result: {}",
             listing.catalog().config().name(),
             e instanceof TimeoutException ? "the catalog did not answer in time" : e.getMessage());
       } catch (InterruptedException e) {
@@ -64,8 +65,8 @@ final class DatabaseListings implements AutoCloseable {
   }
 
   /**
-   * Makes later callers start a new request to the catalog. Called after a database was created or
-   * dropped, because a request that is already running may miss the change.
+   * Makes later callers start a new request to the catalog. Call this method after a database was
+   * created or dropped, because a request that is already running may miss the change.
    */
   void invalidate(CatalogConnection catalog) {
     latestListings.remove(catalog);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes configuration settings from a REST catalog's responses before Iceberg's client sees the
- * responses. The client would obey every setting, including dangerous ones:
+ * responses. Without this filter, the client would apply every setting, including dangerous ones:
  *
  * <ul>
  *   <li>{@code metrics-reporter-impl} and {@code io-impl} load classes.
@@ -72,7 +72,8 @@ final class ResponseFilter {
       for (String segment : prefix.split("/", -1)) {
         if (!PATH_SEGMENT.matcher(segment).matches() || DOT_SEGMENT.matcher(segment).matches()) {
           throw new IllegalArgumentException(
-              "The path prefix that the catalog sent has an invalid segment, which could lead outside the catalog's URL");
+              "The path prefix that the catalog sent has an invalid segment, which could lead"
+                  + " outside the catalog's URL");
         }
       }
       kept.withOverride(PATH_PREFIX_KEY, prefix);
@@ -84,7 +85,8 @@ final class ResponseFilter {
   private static void requireNewPageToken(HTTPRequest request, @Nullable String nextPageToken) {
     if (nextPageToken != null && nextPageToken.equals(request.queryParameters().get("pageToken"))) {
       throw new IllegalArgumentException(
-          "The catalog returned the current page's token as the token of the next page, so the listing would never end");
+          "The catalog returned the current page's token as the token of the next page, so the"
+              + " listing would never end");
     }
   }
 }

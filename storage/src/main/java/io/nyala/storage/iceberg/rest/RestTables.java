@@ -176,7 +176,7 @@ public final class RestTables implements IcebergCatalog.ExternalCatalogTables {
   }
 
   /**
-   * Renames a table within its catalog. Its files stay where they are.
+   * Renames a table within its catalog. The table's files are not moved.
    *
    * @param addedTags the security tags to add to the table before it is renamed, keyed by column
    *     name

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Sends the HTTP requests of Iceberg's REST catalog client. Thread-safe.
  *
  * <p>This class replaces the HTTP client of Iceberg's library. That client cannot be interrupted,
- * follows redirects and repeats requests for minutes. It also takes its URL, proxy and headers from
- * the catalog's responses.
+ * follows redirects and repeats requests for minutes. That client also takes its URL, proxy and
+ * headers from the catalog's responses.
  *
  * <p>If a request that changes the catalog fails, this class throws {@link
  * CommitStateUnknownException} unless the outcome is certain. The outcome is certain if the request

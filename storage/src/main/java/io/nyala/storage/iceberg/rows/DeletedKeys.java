@@ -7,8 +7,9 @@ import io.nyala.storage.format.ColumnView;
 import java.util.Arrays;
 
 /**
- * The keys of one Iceberg equality delete file, in a hash table with linear probing. One thread
- * adds the keys. Afterwards the hash table does not change, and all threads may read it.
+ * Holds the keys of one Iceberg equality delete file in a hash table with linear probing. A row is
+ * deleted if its key columns equal one of these keys. One thread adds the keys. Afterwards the hash
+ * table does not change, and all threads may read it.
  */
 final class DeletedKeys implements DeletedRowsCache.Deletes {
   /**
@@ -30,8 +31,8 @@ final class DeletedKeys implements DeletedRowsCache.Deletes {
   private int keyCount;
 
   /**
-   * Adds each row of a batch as a key. The batch must contain only the key columns. Reserves memory
-   * before allocating it.
+   * Adds each row of a batch as a key. The batch must contain only the key columns. The method
+   * reserves memory before it allocates the memory.
    */
   void add(VectorBatch batch, MemoryContext memory) {
     ColumnView[] columns = ColumnView.of(batch, 0, batch.columnCount());

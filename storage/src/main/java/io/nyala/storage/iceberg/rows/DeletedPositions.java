@@ -45,7 +45,10 @@ final class DeletedPositions implements DeletedRowsCache.Deletes {
     return bytes;
   }
 
-  /** Collects the positions of deleted rows, in any order. Reserves memory before allocating it. */
+  /**
+   * Collects the positions of deleted rows, in any order. The builder reserves memory before it
+   * allocates the memory.
+   */
   static final class Builder {
     private final MemoryContext memory;
     private final Map<String, Rows> rowsByFile = new HashMap<>();

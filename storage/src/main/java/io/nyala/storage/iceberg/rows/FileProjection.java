@@ -96,7 +96,8 @@ final class FileProjection {
     this.hasFieldIds = fields.stream().anyMatch(field -> field.id() != FileField.NO_ID);
     if (!hasFieldIds && !icebergReadSpec.hasNameMapping()) {
       throw unreadableFileError(
-          "it has no field ids. Set the table property schema.name-mapping.default, which maps column names to field ids");
+          "it has no field ids. Set the table property schema.name-mapping.default, which maps"
+              + " column names to field ids");
     }
     for (FileField field : fields) {
       // The ORC library parses the column names in pushed-down predicates (search arguments), so
@@ -170,8 +171,8 @@ final class FileProjection {
   }
 
   /**
-   * Adds a column and disables predicate pushdown for it. Used for columns whose stored values are
-   * modified after they have been read.
+   * Adds a column and disables predicate pushdown for it. Pushdown would be wrong for columns whose
+   * stored values are modified after they have been read.
    */
   int addWithoutPushdown(FieldId id, DataType type) {
     int position = add(id, type, ReadParts.WHOLE);

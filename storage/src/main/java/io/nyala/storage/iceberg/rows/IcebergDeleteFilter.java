@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies Iceberg's position and equality deletes to the rows of one data file. An input batch
  * contains the scan's columns, then the key columns of each {@link KeyGroup}, and then the row
- * positions if there are position deletes. Used by one thread at a time.
+ * positions if there are position deletes. Only one thread at a time may use a filter.
  */
 final class IcebergDeleteFilter implements BatchFilter {
   /**

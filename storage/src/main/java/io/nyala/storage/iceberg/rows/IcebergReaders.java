@@ -49,8 +49,8 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
 /**
- * Opens the reader for one split of an Iceberg table, and reads the split's delete files. Blocks on
- * HDFS.
+ * Opens the reader for one split of an Iceberg table, and reads the split's delete files. The
+ * methods block while they read from HDFS.
  */
 public final class IcebergReaders {
   /**

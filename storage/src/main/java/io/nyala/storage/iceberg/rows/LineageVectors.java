@@ -10,9 +10,9 @@ import io.nyala.storage.format.ColumnView;
 import java.util.List;
 
 /**
- * Computes the row lineage columns of Iceberg format version 3. If a data file stores no value for
- * a row, the value is derived from the file's manifest entry. See "Row Lineage" in Iceberg's
- * specification.
+ * Computes the row lineage columns of Iceberg format version 3: the id of each row, and the
+ * sequence number of the row's last update. If a data file stores no value for a row, the value is
+ * derived from the file's manifest entry. See "Row Lineage" in Iceberg's specification.
  */
 final class LineageVectors {
   /** The reserved field id of Iceberg's column {@code _row_id}. */
@@ -41,8 +41,8 @@ final class LineageVectors {
 
   /**
    * Replaces each NULL by {@code base + step * position}. The result is a lazy vector, whose values
-   * are computed on first use. They cannot be computed here, because {@code stored} may itself be
-   * lazy, and only the thread that consumes the batch is allowed to decode a lazy vector.
+   * are computed on first use. The values cannot be computed here, because {@code stored} may
+   * itself be lazy, and only the thread that consumes the batch is allowed to decode a lazy vector.
    */
   private static Vector replaceNulls(Vector stored, LongVector positions, long base, long step) {
     int size = stored.size();

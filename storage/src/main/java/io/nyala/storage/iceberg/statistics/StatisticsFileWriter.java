@@ -36,7 +36,7 @@ import org.apache.iceberg.util.Pair;
 /**
  * Stores the result of ANALYZE TABLE as the statistics file of the analyzed snapshot. The file has
  * Iceberg's Puffin format, and holds one theta sketch (an estimator of distinct values) for each
- * column. An instance is used once. Blocks on the metastore and on HDFS.
+ * column. An instance writes one file. Its methods block on calls to the metastore and HDFS.
  */
 public final class StatisticsFileWriter {
   private static final String THETA_SKETCH_BLOB_TYPE =

@@ -12,8 +12,9 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.util.PartitionMap;
 
 /**
- * Compacts an Iceberg table by replacing data files with new files that contain the same rows. The
- * caller runs the query that copies the rows. These files are rewritten:
+ * Compacts an Iceberg table by replacing data files with new files that contain the same rows. This
+ * class selects the files and commits the replacement; the caller runs the query that copies the
+ * rows. These files are rewritten:
  *
  * <ul>
  *   <li>files that have deleted rows

@@ -22,7 +22,7 @@ import org.apache.iceberg.util.JsonUtil;
  * are key-value pairs, such as Kafka offsets, that change atomically with a table's rows. A write
  * can require that a mark still has an expected value. The marks are a JSON object in a property of
  * the table's metadata, so they outlive expired snapshots. Iceberg's library retries a commit on
- * newer metadata, and each attempt checks the expected values again.
+ * newer metadata, and this class checks the expected values again in each attempt.
  */
 public final class IcebergMarks implements TableOperations {
   private static final String MARKS_JSON_FIELD = "marks";

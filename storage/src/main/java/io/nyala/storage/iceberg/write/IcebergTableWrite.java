@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One statement's write to one Iceberg table. The caller runs queries that write data files
  * according to {@link #writeSpec}. The caller then passes each query's report of written files to
- * {@link #addFiles}, commits once, and calls {@link #close}. Used by one thread at a time.
+ * {@link #addFiles}, commits once, and calls {@link #close}. Only one thread at a time may use an
+ * instance.
  *
  * <p>A commit that conflicts with another writer's commit throws STALE_SNAPSHOT. The table is then
  * unchanged, and the statement can be retried.
@@ -380,7 +381,10 @@ public final class IcebergTableWrite implements AutoCloseable {
     return snapshot == null ? OptionalLong.empty() : OptionalLong.of(snapshot.snapshotId());
   }
 
-  /** Runs a call to Iceberg's library, and converts its exceptions into errors for the client. */
+  /**
+   * Runs a call to Iceberg's library, and converts the library's exceptions into errors for the
+   * client.
+   */
   <T> T callTranslatingErrors(Supplier<T> call) {
     try {
       return call.get();

@@ -35,7 +35,8 @@ public final class IcebergWriter {
   }
 
   /**
-   * Begins a write to an existing table. Takes no lock: the commit checks for conflicts.
+   * Begins a write to an existing table. The write takes no lock; instead, its commit checks for
+   * conflicts with other writers.
    *
    * @param readSnapshot the state of the target branch at the time when the statement read it
    * @param addedTags the security tags that the commit adds to columns, by column name

@@ -72,7 +72,7 @@ final class WriteSpecs {
         new Path(table.locationProvider().newDataLocation("file")).getParent().toString();
   }
 
-  /** Returns the directory for new files. It is always below the table's location. */
+  /** Returns the directory for new files. That directory is always below the table's location. */
   String dataDirectory() {
     return dataDirectory;
   }

@@ -15,7 +15,7 @@ import io.nyala.spi.type.DataType.VarcharType;
  * @param scale the digits after the point of a decimal whose {@code size} is known
  */
 public record DatabaseColumn(String name, String typeName, Kind kind, int size, int scale) {
-  /** The type for decimals without declared precision and scale. */
+  /** The Hive type for remote decimals that declare no precision and scale. */
   private static final DecimalType UNLIMITED_DECIMAL = new DecimalType(38, 18);
 
   /** The families of types, each of which is read in its own way. */

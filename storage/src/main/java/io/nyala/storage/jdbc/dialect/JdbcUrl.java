@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scheme the text between {@code jdbc:} and the servers, such as {@code postgresql://}
  * @param path the text after the servers, such as {@code /sales}; may be empty
- * @param parameters the driver's parameters, all of which the dialect permits
+ * @param parameters the driver's parameters, limited to those that the dialect permits
  */
 public record JdbcUrl(
     SqlDialect dialect,
@@ -177,7 +177,7 @@ public record JdbcUrl(
                 invalidUrlError(
                     "the parameter "
                         + written
-                        + " is not permitted. Permitted are: "
+                        + " is not permitted. The permitted parameters are: "
                         + String.join(", ", new TreeSet<>(permitted))));
   }
 

@@ -137,7 +137,8 @@ final class MysqlDialect extends SqlDialect {
 
   /**
    * Returns how closely MySQL's comparisons of a column agree with Hive's. Comparisons of dates may
-   * differ. The date 0000-00-00 is read as NULL, but the database compares it as the earliest date.
+   * differ, because Nyala reads the date 0000-00-00 as NULL, but the database compares it as the
+   * earliest date.
    */
   @Override
   public ComparisonAgreement agreement(DatabaseColumn column, TextRules textRules) {

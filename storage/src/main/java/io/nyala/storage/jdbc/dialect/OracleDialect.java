@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The dialect of Oracle Database 12 and later, with the thin driver. Connect descriptors and TNS
- * aliases are refused as URLs, because they specify servers, wallets and files in ways that cannot
- * be checked.
+ * The dialect of Oracle Database 12 and later, with the thin driver. URLs that hold a connect
+ * descriptor or a TNS alias are refused, because they specify servers, wallets and files in ways
+ * that cannot be checked.
  */
 final class OracleDialect extends SqlDialect {
   private static final Pattern SERVICE_URL_PATTERN =

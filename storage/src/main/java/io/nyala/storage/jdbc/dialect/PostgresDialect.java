@@ -76,7 +76,8 @@ final class PostgresDialect extends SqlDialect {
     Map<String, String> properties = new HashMap<>();
     // Require a password. Otherwise the server could trust this host's address, account,
     // certificate or
-    // Kerberos ticket, and the table's users would act as Nyala.
+    // Kerberos ticket, and the users of the table would reach the database with the identity of the
+    // Nyala process.
     properties.put("requireAuth", "password,md5,scram-sha-256");
     properties.put("gssEncMode", "disable");
     properties.put("jaasLogin", "false");

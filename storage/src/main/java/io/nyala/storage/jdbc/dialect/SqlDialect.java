@@ -23,17 +23,20 @@ import java.util.Properties;
  * them. Stateless.
  */
 public abstract class SqlDialect {
-  /** A driver, and the scheme of the URLs that it accepts. */
+  /** The class name of a JDBC driver, and the scheme of the URLs that the driver accepts. */
   record DriverClass(String name, String scheme) {}
 
   SqlDialect() {}
 
-  /** Returns the value of {@code hive.sql.database.type}. */
+  /**
+   * Returns the value of the table property {@code hive.sql.database.type} that selects this
+   * dialect.
+   */
   public abstract String databaseType();
 
   /**
-   * Returns the URL scheme that identifies these servers in access policies and in the
-   * administrator's list of allowed servers.
+   * Returns the URL scheme that identifies the servers of this database product in access policies
+   * and in the administrator's list of allowed servers.
    */
   public abstract String serverScheme();
 
@@ -207,7 +210,7 @@ public abstract class SqlDialect {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /** Returns the SQL that stands for a bound value of a type. */
+  /** Returns the SQL placeholder for a bind parameter of the given type, such as {@code ?}. */
   public String placeholder(DataType type) {
     return "?";
   }
@@ -256,7 +259,10 @@ public abstract class SqlDialect {
     return true;
   }
 
-  /** Limits the rows of a query that begins with {@code SELECT}. */
+  /**
+   * Returns the query with a clause that limits its number of rows. The query must begin with
+   * {@code SELECT}.
+   */
   public String limit(String query, long rows) {
     return query + " FETCH FIRST " + rows + " ROWS ONLY";
   }

@@ -141,8 +141,8 @@ final class SqlServerDialect extends SqlDialect {
   }
 
   /**
-   * Creates the empty table with SELECT INTO. The UNION ALL keeps the new table from inheriting the
-   * IDENTITY property of a column.
+   * Returns a SELECT INTO statement that creates the empty table. The UNION ALL keeps the new table
+   * from inheriting the IDENTITY property of a column.
    */
   @Override
   public String createEmptyTable(String name, String selectList, String source) {

@@ -1,6 +1,9 @@
 package io.nyala.storage.jdbc.dialect;
 
-/** Says whether one database can compare texts by their bytes in UTF-8, as Hive does. */
+/**
+ * Says under which conditions a remote database compares strings by their UTF-8 bytes, as Hive
+ * does.
+ */
 public enum TextRules {
   /**
    * Equality tests always compare bytes. Ordering compares bytes only if the query specifies the

@@ -37,7 +37,10 @@ public record BoundSql(String text, List<Literal> parameters) {
     return new BoundSql(text, List.of());
   }
 
-  /** Encodes the SQL and its parameters as a map, which a split carries to an executor. */
+  /**
+   * Encodes the SQL and its parameters as a map of strings, which is sent to an executor as part of
+   * a split.
+   */
   public Map<String, String> encode() {
     Map<String, String> details = new HashMap<>();
     details.put("sql", text);

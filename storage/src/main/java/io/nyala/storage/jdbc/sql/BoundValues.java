@@ -63,6 +63,10 @@ public final class BoundValues {
         && Character.getType(codePoint) != Character.SURROGATE;
   }
 
+  /**
+   * Returns whether the day is in the years 1 to 9999, which Hive and all supported databases can
+   * represent.
+   */
   public static boolean isInPortableDateRange(long epochDay) {
     return epochDay >= FIRST_DAY && epochDay <= LAST_DAY;
   }

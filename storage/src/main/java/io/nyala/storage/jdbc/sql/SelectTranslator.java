@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Translates a {@link PushedQuery} to one SELECT. Tables get the aliases t0, t1, … from left to
- * right, and result columns the aliases c0, c1, ….
+ * Translates a {@link PushedQuery}, the part of a plan that is pushed down, to one SELECT for a
+ * remote database. Tables get the aliases t0, t1, … from left to right, and result columns the
+ * aliases c0, c1, ….
  */
 public final class SelectTranslator {
   private final SqlDialect dialect;

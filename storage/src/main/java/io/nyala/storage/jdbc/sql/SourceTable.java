@@ -4,7 +4,7 @@ import io.nyala.storage.jdbc.dialect.DatabaseColumn;
 import java.util.List;
 
 /**
- * A table or query of another database, as that database describes it.
+ * A table or query of a remote database, with the column types that the remote database reports.
  *
  * @param from the SQL text that follows FROM: a quoted name, or a query in parentheses
  * @param columns the remote database's column for each column of the table in the catalog

@@ -63,9 +63,9 @@ final class TermTranslator {
   }
 
   /**
-   * Adds the binary collation to a text, so that it is compared by its bytes. The syntax is
-   * PostgreSQL's, because only that dialect has text columns with {@link
-   * ComparisonAgreement#EXACT}.
+   * Returns the SQL of a term, with the binary collation if the term is a string, so that the
+   * database compares its bytes. The syntax is PostgreSQL's, because only that dialect has text
+   * columns with {@link ComparisonAgreement#EXACT}.
    */
   static BoundSql withBinaryCollation(SqlTerm term) {
     return term.type().isCharacter() ? BoundSql.of(term.sql(), " COLLATE \"C\"") : term.sql();
@@ -354,7 +354,8 @@ final class TermTranslator {
       } else if (isCase && isLast && argument instanceof Literal last && last.value() == null) {
         parts.add(BoundSql.of("ELSE NULL"));
       } else {
-        // Columns of different collations cannot be mixed unless one collation is named.
+        // The database rejects branches with different collations unless the SQL names one
+        // collation.
         parts.add(
             BoundSql.of(isCase && isLast ? "ELSE " : "", withBinaryCollation(exact(argument))));
       }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A SELECT for another database.
+ * A SELECT in the SQL dialect of a remote database.
  *
  * @param fromAndWhere the FROM and WHERE clauses; present only if the SELECT just filters and
  *     projects the rows of one table. Only such a SELECT can be split

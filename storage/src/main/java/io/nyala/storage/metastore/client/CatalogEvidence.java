@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes changes of the catalog as {@link ChangeStep}s, and looks up whether they took effect.
  *
- * <p>The metastore has no request ids. To tell its own change from an equal change by somebody
- * else, Nyala puts a random stamp on each table or partition that it creates or alters. The stamp
- * is stored in the field {@code SerDeInfo.name}, which has no influence on how files are read.
- * Unlike a table property, that field is not copied by SHOW CREATE TABLE. A stamp has the form
- * {@code nyala-<creation>} or {@code nyala-<creation>.<last change>}. Both parts are random ids:
- * the first is chosen when the object is created, and the second at each alteration.
+ * <p>The metastore has no request ids. To distinguish its own change from an identical change by
+ * another client, Nyala puts a random stamp on each table or partition that it creates or alters.
+ * The stamp is stored in the field {@code SerDeInfo.name}, which has no influence on how files are
+ * read. Unlike a table property, that field is not copied by SHOW CREATE TABLE. A stamp has the
+ * form {@code nyala-<creation>} or {@code nyala-<creation>.<last change>}. Both parts are random
+ * ids: the first is chosen when the object is created, and the second at each alteration.
  *
  * <p>A {@link ChangeStep} describes one change. Its evidence is a list of values, such as the
  * stamp, with which any coordinator can check after a failure whether the change took effect.
@@ -81,7 +81,7 @@ public final class CatalogEvidence {
     return ChangeStep.of(Kind.TABLE_DROPPED, nameOf(table), identityOf(table));
   }
 
-  /** Removes Nyala's stamp from a descriptor that is shown to a user or copied. */
+  /** Removes Nyala's stamp from a storage descriptor that is shown to a user or copied. */
   public static void removeStamp(StorageDescriptor storage) {
     if (stampOf(storage).startsWith(STAMP_PREFIX)) {
       storage.getSerdeInfo().unsetName();

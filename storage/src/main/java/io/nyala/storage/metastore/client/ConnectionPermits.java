@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the number of concurrent metastore calls, and shares the connections among resource pools.
- * A free connection goes to the waiting pool that uses the fewest connections. An eighth of the
- * connections is kept spare for pools that currently use no connection, so that slow calls of one
- * pool cannot block all other pools. Thread-safe.
+ * A free connection goes to the waiting resource pool that currently uses the fewest connections.
+ * An eighth of the connections is kept spare for pools that currently use no connection, so that
+ * slow calls of one pool cannot block all other pools. Thread-safe.
  */
 final class ConnectionPermits {
 

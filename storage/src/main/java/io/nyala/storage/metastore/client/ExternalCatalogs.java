@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
- * Gives access to the Iceberg REST catalogs. Users see the databases of these catalogs alongside
- * those of the metastore. The name of a database is enough to determine its catalog. Call a method
- * that takes a database or table only if {@link #catalogOf} finds a catalog for that database.
- * These methods block on the catalog and throw METASTORE_ERROR if the catalog does not answer.
- * Thread-safe.
+ * Gives access to the external catalogs, which are the configured Iceberg REST catalogs. Users see
+ * the databases of these catalogs alongside those of the metastore. The name of a database is
+ * enough to determine its catalog. Call a method that takes a database or table only if {@link
+ * #catalogOf} finds a catalog for that database. Such methods block on the catalog and throw
+ * METASTORE_ERROR if the catalog does not answer. Thread-safe.
  */
 public interface ExternalCatalogs {
   /**

@@ -38,9 +38,9 @@ import org.apache.thrift.protocol.TProtocol;
 
 /**
  * A Thrift client that uses the Hive 4 metastore API and also works with a Hive 3.1 metastore. Hive
- * 3.1 lacks some of the calls that this package makes. If a server reports a call as unknown, the
- * client replaces that call with older calls for as long as the connection lasts. Used by one
- * thread at a time, like the connection.
+ * 3.1 lacks some of the calls that Nyala makes. If a server reports a call as unknown, the client
+ * replaces that call with older calls for as long as the connection lasts. Used by one thread at a
+ * time, like the connection.
  */
 final class Hive3CompatibleClient extends ThriftHiveMetastore.Client {
   private static final String GET_PARTITIONS_BY_NAMES_METHOD = "get_partitions_by_names_req";

@@ -141,7 +141,10 @@ public final class MetastoreClient implements AutoCloseable {
     return callOnce(table, description, ChangeStep.UNTRACEABLE, call);
   }
 
-  /** Sends a change at most once, for a caller that handles a lost reply itself. */
+  /**
+   * Sends a change at most once. If the reply is lost, the caller must find out whether the change
+   * took effect.
+   */
   public <T> T callOnce(
       TableName table, String description, ChangeStep step, MetastoreCall<T> call) {
     Optional<T> local = changeOutsideMetastore(table, description, call);
@@ -220,9 +223,10 @@ public final class MetastoreClient implements AutoCloseable {
 
   /**
    * Returns whether a change may be sent again after its reply was lost. A metastore that hangs may
-   * still run the first call at any later time. A late creation is harmless because it fails, and a
-   * late Iceberg commit is harmless because it is conditional. A late DROP or ALTER could destroy
-   * the user's later changes, so after a timeout the user gets an error instead of a retry.
+   * still run the first call at any later time. A late creation is harmless because the object then
+   * exists and the call fails, and a late Iceberg commit is harmless because it is conditional. A
+   * late DROP or ALTER could destroy the user's later changes, so after a timeout the user gets an
+   * error instead of a retry.
    */
   private static boolean maySendAgain(ChangeStep step, Effect effect, NyalaException failure) {
     return !Thread.currentThread().isInterrupted()
@@ -399,7 +403,7 @@ public final class MetastoreClient implements AutoCloseable {
             ErrorCode.METASTORE_ERROR,
             "The "
                 + config.metastore().maxConnections()
-                + " metastore connections are busy or reserved for other pools ("
+                + " metastore connections are busy or reserved for other resource pools ("
                 + description
                 + "). Try again, or raise nyala.metastore.connections");
       }

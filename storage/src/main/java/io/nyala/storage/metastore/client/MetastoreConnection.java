@@ -57,7 +57,8 @@ final class MetastoreConnection implements AutoCloseable {
   /** Returns whether the server answers a trivial call. */
   boolean answers() {
     try {
-      // Ask for a key that clients may read, because the metastore logs an error for other keys.
+      // Ask for a configuration key that clients may read, because the metastore logs an error for
+      // other keys.
       client.getMetaConf("metastore.try.direct.sql");
       return true;
     } catch (TTransportException e) {

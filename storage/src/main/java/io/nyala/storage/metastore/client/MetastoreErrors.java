@@ -28,8 +28,8 @@ final class MetastoreErrors {
   /**
    * Returns the error that a client sees for a failed call.
    *
-   * @param description describes the call; appears in the message only for unexpected failures,
-   *     which have no wording in Hive
+   * @param description describes the call; appears only in the messages of unexpected failures, for
+   *     which Hive has no wording to copy
    */
   static NyalaException translate(String description, TException e) {
     if (e instanceof AlreadyExistsException) {

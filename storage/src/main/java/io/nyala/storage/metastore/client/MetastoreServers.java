@@ -25,7 +25,7 @@ final class MetastoreServers implements AutoCloseable {
   /**
    * Before a call that writes to the metastore, a connection is tested if it was idle for this
    * long. This limit applies only with a single server; with several servers, the connection is
-   * tested however short its idle time.
+   * always tested.
    */
   private static final long PING_AFTER_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -93,7 +93,10 @@ final class MetastoreServers implements AutoCloseable {
     connection.close();
   }
 
-  /** Closes a broken connection, and the idle ones to its server, which are probably broken too. */
+  /**
+   * Closes a broken connection. Also closes the idle connections to the same server, because they
+   * are probably broken too.
+   */
   void discardAfterFailure(MetastoreConnection broken) {
     broken.close();
     if (!Thread.currentThread().isInterrupted()) {

@@ -9,11 +9,12 @@ import org.apache.thrift.TException;
 import org.apache.thrift.transport.TTransportException;
 
 /**
- * Asks every metastore server whether it writes the notification log. The check is needed because
- * the log is written by an optional listener class. A server without that listener responds to
- * event requests as if nothing had changed ({@code ObjectStore.getCurrentNotificationEventId}
- * returns 0 if no listener writes the log). Apache Hive configures no listener by default. This
- * class keeps one connection to each server. Used by one thread, except for {@link #close}.
+ * Asks every metastore server whether it writes the notification log, which lists the changes to
+ * databases and tables. The check is needed because the log is written by an optional listener
+ * class. A server without that listener responds to event requests as if nothing had changed
+ * ({@code ObjectStore.getCurrentNotificationEventId} returns 0 if no listener writes the log).
+ * Apache Hive configures no listener by default. This class keeps one connection to each server.
+ * Used by one thread, except for {@link #close}.
  */
 public final class NotificationLogCheck implements AutoCloseable {
   /**

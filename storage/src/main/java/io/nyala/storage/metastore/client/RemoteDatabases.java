@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches which databases of the metastore are remote. A remote database shows the tables of another
- * database server, which Nyala reaches through a JDBC connector. The metastore must not be asked
- * for these tables: it would connect to the other server itself, which needs a driver on its class
- * path and bypasses the list of allowed servers. Thread-safe; blocks.
+ * database server, which Nyala reaches through a JDBC connector. Nyala must not ask the metastore
+ * for these tables, because the metastore would connect to the other server itself, which needs a
+ * driver on its class path and bypasses the list of allowed servers. Thread-safe; blocks.
  */
 public final class RemoteDatabases {
   /** The table parameter that holds the name of the connector, for a table of a remote database. */
   public static final String CONNECTOR_PARAMETER = "nyala.connector";
 
-  /** The parameter that names the owner of a table's remote database. */
+  /** The table parameter that names the owner of the table's remote database. */
   public static final String DATABASE_OWNER_PARAMETER = "nyala.connector.database.owner";
 
   /**
-   * How long the fact that a database is not remote is cached. The database might be replaced
+   * How long the cache remembers that a database is not remote. The database might be replaced
    * within this time by a remote database of the same name. Its tables are then mistakenly
    * requested from the metastore. That is safe, because such tables have no owner, so nobody can
    * read them.
@@ -57,7 +57,10 @@ public final class RemoteDatabases {
     this.freshnessNanos = TimeUnit.MILLISECONDS.toNanos(freshnessMillis);
   }
 
-  /** Sets the source of tables. The server calls this method once its policies are available. */
+  /**
+   * Sets the source of tables. The Nyala server calls this method once its access policies are
+   * available.
+   */
   public void setTableSource(TableSource tableSource) {
     source = tableSource;
   }
@@ -77,7 +80,7 @@ public final class RemoteDatabases {
     return current;
   }
 
-  /** Loads a database of any kind from the metastore, and remembers it. */
+  /** Loads a database, whether remote or not, from the metastore, and caches the result. */
   public Optional<DatabaseInfo> load(String name) {
     String key = name.toLowerCase(Locale.ROOT);
     long startNanos = System.nanoTime();
@@ -132,7 +135,7 @@ public final class RemoteDatabases {
               + action
               + ": "
               + name
-              + " is a remote database, whose tables are defined in the other server. Make the"
+              + " is a remote database, whose tables are defined on another server. Make the"
               + " change there, or use another database");
     }
   }

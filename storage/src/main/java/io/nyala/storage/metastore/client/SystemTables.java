@@ -86,8 +86,8 @@ public final class SystemTables {
       Column partitionColumn();
 
       /**
-       * Returns a supplier of the partition column's value for each partition. Every query calls
-       * the supplier.
+       * Returns a supplier that lists the values of the partition column, one for each partition.
+       * Every query calls the supplier.
        */
       Supplier<List<String>> partitionValues();
     }
@@ -116,7 +116,7 @@ public final class SystemTables {
   /**
    * The rows of a partition at one moment.
    *
-   * @param fileLengths for the path of each file, the number of bytes to read
+   * @param fileLengths the number of bytes to read from each file, by path
    * @param jsonLines the rows that are still in memory, one JSON object each
    */
   public record PartitionContent(Map<String, Long> fileLengths, List<String> jsonLines) {}
@@ -125,7 +125,8 @@ public final class SystemTables {
    * A rule that says which rows of a system table belong to a user. If a table has such a rule,
    * every user may query the table. Users see their own rows, and administrators see all rows.
    *
-   * @param ownRowCondition a SQL condition; empty if every user sees all rows
+   * @param ownRowCondition a SQL condition that selects the user's own rows; empty if every user
+   *     sees all rows
    * @param privateColumns columns that administrators see as NULL in the rows of other users
    */
   public record RowRule(String ownRowCondition, Set<String> privateColumns) {}

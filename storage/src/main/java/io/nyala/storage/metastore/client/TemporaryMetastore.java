@@ -42,11 +42,11 @@ import org.apache.thrift.TException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps temporary tables in the memory of this process. This class emulates the metastore's Thrift
- * interface for these tables, so callers handle temporary and permanent tables alike. Each table
- * has an internal name whose database part is random. No session can guess that name, and no real
- * database can have it. Each session translates the table names in its statements into internal
- * names. Thread-safe.
+ * Keeps the metadata of temporary tables in the memory of this process. This class emulates the
+ * metastore's Thrift interface for these tables, so callers handle temporary and permanent tables
+ * alike. Each table has an internal name whose database part is random. No session can guess that
+ * name, and no real database can have it. Each session translates the table names in its statements
+ * into internal names. Thread-safe.
  */
 public final class TemporaryMetastore {
   private static final String INTERNAL_DATABASE_PREFIX = "/temporary-";
@@ -92,8 +92,8 @@ public final class TemporaryMetastore {
   }
 
   /**
-   * Returns whether a name is that of a temporary table, which is kept here and not in the
-   * metastore.
+   * Returns whether a name is the internal name of a temporary table, which this class stores
+   * instead of the metastore.
    */
   public static boolean isTemporary(TableName name) {
     return name.database().startsWith(INTERNAL_DATABASE_PREFIX);
@@ -332,8 +332,8 @@ public final class TemporaryMetastore {
   }
 
   /**
-   * Removes a table from this process and leaves its files, because its session has moved to
-   * another coordinator.
+   * Removes a table from this process, but keeps its files. Used when the table's session has moved
+   * to another coordinator.
    */
   public synchronized void forget(TableName table) {
     tablesByInternalDatabase.remove(table.database());
@@ -358,8 +358,8 @@ public final class TemporaryMetastore {
   }
 
   /**
-   * Removes the temporary directories that belong to no table. This coordinator, or a coordinator
-   * that has died, left such directories behind.
+   * Removes the temporary directories that belong to no table. Such directories were left behind by
+   * this coordinator, or by a coordinator that has died.
    */
   public synchronized void removeUnusedDirectories() {
     directories.cleanUp(

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the statistics of transactional tables as estimates. To do so, this class removes Hive's
- * accuracy mark, the table or partition parameter COLUMN_STATS_ACCURATE.
+ * Stores the statistics of transactional tables so that Hive treats them as estimates. To that end,
+ * this class removes Hive's accuracy mark, the table or partition parameter COLUMN_STATS_ACCURATE.
  *
  * <p>The mark is removed because Hive answers {@code count(*)}, {@code min} and {@code max} from
  * statistics that have the mark, without reading the table. Hive would not notice if a concurrent

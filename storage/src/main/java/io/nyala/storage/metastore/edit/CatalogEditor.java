@@ -45,7 +45,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and drops tables, views and partitions in the metastore. Callers have authorized the
+ * Creates and drops tables, views and partitions in the metastore. Callers must have authorized the
  * change. Each change also removes the table from the catalog's cache. Thread-safe; blocks on the
  * metastore.
  */
@@ -71,9 +71,9 @@ public final class CatalogEditor {
   /**
    * Creates an editor that acts as Nyala's service user.
    *
-   * @param onLocationDropped is called with the location of each dropped table or partition. The
-   *     files there may have been removed, so cached data must not be mistaken for the files of a
-   *     new table at that location
+   * @param onLocationDropped is called with the location of each dropped table or partition. Caches
+   *     must forget the files at that location, so that they are not mistaken for the files of a
+   *     new table there
    * @param deleteLater receives the directories of dropped tables that could not be removed yet and
    *     must be removed later
    */
@@ -151,8 +151,8 @@ public final class CatalogEditor {
   }
 
   /**
-   * Creates a table and its directory. With impersonation the directory is created here as the
-   * user; otherwise the metastore creates it.
+   * Creates a table and its directory. With impersonation, Nyala creates the directory as the user;
+   * otherwise the metastore creates it.
    */
   boolean createWithDirectory(Table table, boolean ifNotExists) {
     if (tableDirectories.isHandledByMetastore()) {
@@ -498,8 +498,8 @@ public final class CatalogEditor {
   }
 
   /**
-   * Drops partitions by name. The partitions' files are deleted if the table {@linkplain #ownsData
-   * owns its data}.
+   * Drops partitions by name. The partitions' files are deleted if {@link #ownsData} is true for
+   * the table.
    *
    * @throws NyalaException ACCESS_DENIED if HDFS does not let the user delete the files, or if
    *     files of an Iceberg REST catalog would be deleted with them; no partition is then dropped
@@ -582,9 +582,9 @@ public final class CatalogEditor {
   }
 
   /**
-   * Loads a table from the metastore, applies {@code change}, and stores the result. The metastore
-   * does not update the table's statistics. The change must be idempotent: if the metastore's reply
-   * is lost, the change is applied again to the table's newest state.
+   * Loads a table from the metastore, applies {@code change}, and stores the result. The call tells
+   * the metastore to leave the table's statistics unchanged. The change must be idempotent: if the
+   * metastore's reply is lost, the change is applied again to the table's newest state.
    */
   void alter(TableName name, Consumer<Table> change) {
     try {

@@ -24,8 +24,8 @@ import org.apache.thrift.TApplicationException;
 
 /**
  * Stores connectors in the metastore, as Hive 4 does. A connector is a named connection to another
- * database: a type, a URL and a login. Callers have authorized each change and checked the URL.
- * Thread-safe; blocks on the metastore.
+ * database: a type, a URL and a login. Callers must have authorized each change and checked the
+ * URL. Thread-safe; blocks on the metastore.
  */
 public final class ConnectorStore {
   private final MetastoreClient client;
@@ -78,7 +78,7 @@ public final class ConnectorStore {
         });
   }
 
-  /** Drops a connector. As in Hive, the remote databases that use it stay. */
+  /** Drops a connector. As in Hive, the remote databases that use the connector are not dropped. */
   public void drop(String name) {
     change(
         "drop connector " + name,

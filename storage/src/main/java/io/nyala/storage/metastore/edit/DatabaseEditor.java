@@ -23,7 +23,7 @@ import org.apache.hadoop.hive.metastore.api.DatabaseType;
 import org.apache.hadoop.hive.metastore.api.PrincipalType;
 
 /**
- * Creates, alters and drops databases in the metastore. Callers have authorized the change.
+ * Creates, alters and drops databases in the metastore. Callers must have authorized the change.
  * Thread-safe; blocks on the metastore.
  */
 public final class DatabaseEditor {
@@ -159,7 +159,8 @@ public final class DatabaseEditor {
             || database.filter(DatabaseInfo::isRemote).isPresent()
             || database.filter(this::containsIcebergTableOfOtherDatabase).isPresent();
     if (!nyalaHandlesFiles && !client.externalCatalogs().directories().isEmpty()) {
-      // The metastore deletes the managed directory even if the database has no MANAGEDLOCATION.
+      // The metastore deletes the directory for managed tables even if the database has no
+      // MANAGEDLOCATION.
       database
           .map(info -> tableDirectories.managedDirectory(info).toString())
           .ifPresent(catalog.tablesByLocation()::requireOutsideExternalCatalogs);
@@ -241,7 +242,7 @@ public final class DatabaseEditor {
     }
   }
 
-  /** Replaces comment, owner, parameters and locations of a database. */
+  /** Replaces the comment, owner, parameters and locations of a database. */
   public void alter(DatabaseInfo info) {
     client.externalCatalogs().requireInMetastore(info.name(), "ALTER DATABASE");
     try {

@@ -23,7 +23,7 @@ import org.apache.hadoop.hive.metastore.api.Table;
 /**
  * Creates and updates materialized views in the metastore. As in Hive, such a view is stored as a
  * table of type MATERIALIZED_VIEW, together with the text of the query and the names of its source
- * tables. Callers have authorized the request. Thread-safe; blocks on the metastore.
+ * tables. Callers must have authorized the request. Thread-safe; blocks on the metastore.
  */
 public final class MaterializedViewStore {
   /**
@@ -50,7 +50,7 @@ public final class MaterializedViewStore {
    * @param originalText the query as written
    * @param expandedText the query with all names qualified
    * @param rewriteEnabled whether the optimizer may read the view instead of its source tables
-   * @param sources the stored tables that the query reads
+   * @param sources the base tables that the query reads
    */
   public record Definition(
       String originalText, String expandedText, boolean rewriteEnabled, List<TableName> sources) {

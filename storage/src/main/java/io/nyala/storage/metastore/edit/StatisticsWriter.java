@@ -88,7 +88,7 @@ public final class StatisticsWriter {
       String name, long rows, long files, long bytes, boolean rowsChanged) {
     /**
      * A value of {@code rows} that keeps the stored row count and the parameter {@code
-     * COLUMN_STATS_ACCURATE}. Used when files are replaced by files with the same rows. This
+     * COLUMN_STATS_ACCURATE}. Used when files are replaced by files with the same rows. The
      * constant must stay -2, because the value is persisted in the files that record pending
      * commits.
      */
@@ -218,8 +218,8 @@ public final class StatisticsWriter {
   /**
    * Updates column statistics after rows were added. If the partition has no other rows, the new
    * statistics replace the stored ones. Otherwise the new statistics are merged with the stored
-   * ones. Stored statistics that were already inaccurate before the write stay unchanged. This
-   * method never changes the accuracy mark (the parameter {@code COLUMN_STATS_ACCURATE}).
+   * ones. Stored statistics are left unchanged if they were already inaccurate before the write.
+   * This method never changes the accuracy mark (the parameter {@code COLUMN_STATS_ACCURATE}).
    */
   public void updateColumnStatistics(TableSnapshot table, List<StatisticsDelta> changes) {
     Map<String, Map<String, ColumnSummary>> before = readStoredStatistics(table, changes);
@@ -313,9 +313,9 @@ public final class StatisticsWriter {
    * Stores the statistics of several partitions with one call, which is about ten times faster than
    * one call per partition.
    *
-   * @return false if the metastore rejects the call. That can happen because the metastore runs
-   *     this call as direct SQL, without its object-relational mapping. The backing database or an
-   *     event listener may not support direct SQL
+   * @return false if the metastore rejects the call. The metastore runs this call as direct SQL,
+   *     without its object-relational mapping, and its backing database or an event listener may
+   *     not support direct SQL
    */
   private boolean tryStoreInOneCall(TableName table, List<ColumnStatistics> statistics) {
     SetPartitionsStatsRequest request = new SetPartitionsStatsRequest(statistics);
@@ -330,7 +330,8 @@ public final class StatisticsWriter {
         throw e;
       }
       LOG.info(
-          "Cannot store the column statistics of table {} with one call; using one call per partition: {}",
+          "Cannot store the column statistics of table {} with one call; using one call per"
+              + " partition: {}",
           table,
           e.getMessage());
       return false;

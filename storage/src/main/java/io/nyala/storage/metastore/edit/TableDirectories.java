@@ -109,7 +109,7 @@ final class TableDirectories {
         && !external.isBlank()
         && isAtOrBelow(directory, hdfs.qualify(warehouse))
         && !isAtOrBelow(directory, hdfs.qualify(external))) {
-      // the database was created before the cluster had a separate warehouse for external tables
+      // The database was created before the cluster had a separate warehouse for external tables.
       directory = new Path(defaultLocation(database.name()));
     }
     return tableDirectory(directory, table);
@@ -170,8 +170,7 @@ final class TableDirectories {
 
   /**
    * Creates directories with their missing parents, then runs a change that needs them. If the
-   * change fails or returns false, the new directories are removed again, unless they are no longer
-   * empty.
+   * change fails or returns false, the new directories that are still empty are removed again.
    *
    * @param change the change to run; it returns false if it changed nothing
    * @return the result of the change

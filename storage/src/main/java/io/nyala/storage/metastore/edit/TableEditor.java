@@ -44,9 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Alters tables and partitions in the metastore. Callers have authorized the change. Each change
- * stores the user and the time of the change in the parameters, as Hive does, and removes the table
- * from the catalog's cache. Thread-safe; blocks on the metastore.
+ * Alters tables and partitions in the metastore. Callers must have authorized the change. Each
+ * change stores the user and the time of the change in the parameters of the table or partition, as
+ * Hive does, and removes the table from the catalog's cache. Thread-safe; blocks on the metastore.
  *
  * <p>All methods throw {@link NyalaException} ALTER_FAILED, in Hive's wording, if the metastore
  * rejects a change, such as a new column type that is incompatible with the old one.
@@ -135,8 +135,8 @@ public final class TableEditor {
   }
 
   /**
-   * Adds security tags of columns to the table's current parameters. Tags that other statements
-   * added concurrently are kept.
+   * Adds security tags, the labels of columns that access policies refer to, to the table's current
+   * parameters. Tags that other statements added concurrently are kept.
    *
    * @param tags the tags to add, by column name; if the map is empty, the table is not altered
    */
@@ -144,7 +144,7 @@ public final class TableEditor {
     if (tags.isEmpty()) {
       return;
     }
-    // The tags are stored as a preparation, before the statement's main change. Storing them is
+    // The tags are stored before the statement makes its main change. Storing them is
     // idempotent, so a coordinator that runs the statement again after a failure may repeat it.
     catalog.runWithTableUpdateLock(
         name,
@@ -179,7 +179,7 @@ public final class TableEditor {
   }
 
   /**
-   * Sets the table's location. The stored statistics are no longer marked as accurate, as they
+   * Sets the table's location. The stored statistics are no longer marked as accurate, because they
    * describe the rows at the old location.
    */
   public void setLocation(TableName name, String user, String location) {

@@ -33,7 +33,10 @@ public record ConnectorInfo(
     return new ConnectorInfo(name, type, url, comment, owner, ownerType, newProperties);
   }
 
-  /** Omits the URL and the properties, because a connector from Hive may hold a password. */
+  /**
+   * Omits the URL and the properties, because they may hold a password if Hive created the
+   * connector.
+   */
   @Override
   public String toString() {
     return "connector " + name;

@@ -7,7 +7,8 @@ import java.util.Map;
  *
  * @param managedLocation the directory for the database's managed tables; empty if none is set
  * @param ownerType USER, ROLE or GROUP
- * @param connector the connector of a remote database; empty for any other database
+ * @param connector for a remote database, which shows the tables of another server, the name of the
+ *     connector to that server; empty for any other database
  * @param remoteName the name that a remote database has on the server behind the connector
  */
 public record DatabaseInfo(

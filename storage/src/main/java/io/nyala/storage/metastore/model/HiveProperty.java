@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  *     with that prefix
  * @param state how Nyala treats the property
  * @param affectsReading whether the property changes how the contents of files are read
- * @param acceptedValue the only value that a table may give to a refused property. This value
+ * @param acceptedValue for a refused property, the one value that is still accepted, because it
  *     leaves the unsupported feature off. Empty if no value is accepted
  * @param note an explanation for users, shown in the reference and in error messages
  */
@@ -176,7 +176,8 @@ public record HiveProperty(
               "Avro files. Namespace of a schema that is derived from the columns."),
           honoured(
               "avro.schema.doc",
-              "Avro files. Comment of the record, if the schema is derived from the table's columns."),
+              "Avro files. Comment of the record, if the schema is derived from the table's"
+                  + " columns."),
           honoured(
               "avro.output.codec",
               "Avro files. Codec: null (none), deflate, snappy, bzip2 or zstandard."),
@@ -228,7 +229,8 @@ public record HiveProperty(
               "Kind of transactional table: default (full ACID) or insert_only."),
           honoured(
               "OBJCAPABILITIES",
-              "Capabilities that the metastore requires from a query engine that accesses the table."),
+              "Capabilities that the metastore requires from a query engine that accesses the"
+                  + " table."),
           honoured(
               "no_auto_compaction",
               "true stops the compactions that the metastore, LAND and posted rows request."),
@@ -272,7 +274,7 @@ public record HiveProperty(
         "Determines the files of an Iceberg table, so users may not set it.");
   }
 
-  /** Returns the entry of a property, or empty if it has no meaning in Hive. */
+  /** Returns the description of a property; empty if the property has no meaning in Hive. */
   public static Optional<HiveProperty> find(String name) {
     return ALL.stream()
         .filter(property -> property.name.equals(name))

@@ -12,7 +12,7 @@ import java.util.Optional;
  * values.
  */
 public final class KafkaColumns {
-  /** The property with the class name of the SerDe that decodes the message values. */
+  /** The table property that holds the class name of the SerDe that decodes the message values. */
   public static final String SERDE_KEY = "kafka.serde.class";
 
   public static final String AVRO_SERDE = "org.apache.hadoop.hive.serde2.avro.AvroSerDe";

@@ -47,7 +47,7 @@ public final class MetastoreObjects {
 
   private MetastoreObjects() {}
 
-  /** Converts a database of the metastore. */
+  /** Converts the metastore's database object into a {@link DatabaseInfo}. */
   public static DatabaseInfo database(Database database) {
     boolean isRemote = database.getType() == DatabaseType.REMOTE;
     return new DatabaseInfo(

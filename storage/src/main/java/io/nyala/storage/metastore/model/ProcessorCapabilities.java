@@ -12,10 +12,11 @@ import org.apache.hadoop.hive.metastore.api.Table;
 
 /**
  * Lists the table features (capabilities) that Nyala declares to the metastore, and checks the
- * metastore's answer. "Processor" is the metastore's word for a query engine. The metastore
- * compares the declared features with those that a table requires, and sets the table's access
- * type, such as read-only (MetastoreDefaultTransformer in Hive 4.0.1). The metastore does not
- * enforce the access type, so the client must check it. Hive 3.1 sets no access type.
+ * access type that the metastore returns for a table. "Processor" is the metastore's word for a
+ * query engine. The metastore compares the declared features with those that a table requires, and
+ * sets the table's access type, such as read-only (MetastoreDefaultTransformer in Hive 4.0.1). The
+ * metastore does not enforce the access type, so the client must check it. Hive 3.1 sets no access
+ * type.
  */
 public final class ProcessorCapabilities {
   /**

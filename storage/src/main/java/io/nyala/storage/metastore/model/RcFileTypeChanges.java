@@ -13,8 +13,8 @@ import java.util.Map;
 
 /**
  * Rejects incompatible column type changes for RC files with LazyBinaryColumnarSerDe. These files
- * do not record their types, so a column that is read with another type gives wrong values, often
- * without an error.
+ * do not record their column types, so a column that is read with another type gives wrong values,
+ * often without an error.
  */
 public final class RcFileTypeChanges {
   /**

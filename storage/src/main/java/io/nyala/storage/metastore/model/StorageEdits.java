@@ -28,7 +28,7 @@ public final class StorageEdits {
     return descriptor.getSerdeInfo();
   }
 
-  /** Adds serde properties, and replaces those of the same name. */
+  /** Adds serde properties. An existing property with the same name is replaced. */
   public void addSerdeProperties(Map<String, String> properties) {
     Map<String, String> all = new HashMap<>();
     if (serde().getParameters() != null) {

@@ -29,8 +29,8 @@ public record AccurateStatistics(boolean isRowCountAccurate, Set<String> columns
   }
 
   /**
-   * Reads the parameter. If it is missing or cannot be parsed, no statistics are considered
-   * accurate.
+   * Parses {@code COLUMN_STATS_ACCURATE} from the parameters of a table or partition. If the
+   * parameter is missing or cannot be parsed, no statistics are considered accurate.
    */
   public static AccurateStatistics of(Map<String, String> parameters) {
     boolean basic = false;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** Converts column statistics of the metastore into those of the planner. */
+/** Converts the metastore's column statistics into the form that the planner uses. */
 public final class PlannerStatistics {
   private static final int HISTOGRAM_BUCKETS = 64;
   private static final double SECONDS_PER_DAY = 86_400;

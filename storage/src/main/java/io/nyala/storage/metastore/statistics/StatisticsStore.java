@@ -56,9 +56,9 @@ public final class StatisticsStore {
   }
 
   /**
-   * Returns aggregated statistics over the given partitions. The row count and the size are unknown
-   * if any partition lacks them. A column is included only if the column's statistics cover at
-   * least half of the rows.
+   * Returns statistics that are aggregated over the given partitions. The total row count is
+   * unknown if any partition lacks a row count, and the same holds for the size. A column is
+   * included only if the column's statistics cover at least half of the rows.
    */
   public TableStatistics read(
       TableSnapshot table, Collection<PartitionSnapshot> partitions, List<String> columns) {

@@ -2,7 +2,10 @@ package io.nyala.storage.orc.stream;
 
 import java.util.Arrays;
 
-/** Decodes single bits, highest bit first, from run-length encoded bytes. Not thread-safe. */
+/**
+ * Decodes the bits of an ORC stream of run-length encoded bytes, starting with the highest bit of
+ * each byte. Not thread-safe.
+ */
 final class BitDecoder {
   private final ByteRunDecoder byteDecoder;
   private byte[] decodedBytes = new byte[0];

@@ -99,7 +99,7 @@ final class ByteWindow {
     return true;
   }
 
-  /** Skips bytes. */
+  /** Skips the next {@code count} decompressed bytes. */
   void skip(long count) {
     long remainingBytes = count;
     while (true) {
@@ -115,7 +115,10 @@ final class ByteWindow {
     }
   }
 
-  /** Copies bytes to {@code target} and moves past them. */
+  /**
+   * Copies the next {@code count} bytes to {@code target}, starting at index {@code from}, and
+   * moves past them.
+   */
   void copy(byte[] target, int from, int count) {
     int at = from;
     int remainingBytes = count;

@@ -39,10 +39,10 @@ public interface ChunkDecompressor extends AutoCloseable {
   }
 
   /**
-   * Decompresses Zstandard chunks with one context for all of them. orc-core's codec creates a new
-   * context for each chunk, which makes decompression take about 50% longer. The methods are
-   * synchronized, because one thread may close the file while another thread decodes the file's
-   * last batch.
+   * Decompresses Zstandard chunks, and reuses one native decompression context for all of them.
+   * orc-core's codec creates a new context for each chunk, which makes decompression take about 50%
+   * longer. The methods are synchronized, because one thread may close the file while another
+   * thread decodes the file's last batch.
    */
   final class Zstandard implements ChunkDecompressor {
     private final int chunkSize;
@@ -103,7 +103,7 @@ public interface ChunkDecompressor extends AutoCloseable {
       if (at > 0 && scratch.length == 0) {
         scratch = new byte[chunkSize];
       }
-      // Always decompresses to offset 0 of an array, because some of orc-core's codecs miscalculate
+      // Always decompress to offset 0 of an array, because some of orc-core's codecs miscalculate
       // the available space for other offsets.
       byte[] into = at > 0 ? scratch : target;
       ByteBuffer out = ByteBuffer.wrap(into, 0, chunkSize);

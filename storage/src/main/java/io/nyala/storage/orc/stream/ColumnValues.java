@@ -5,9 +5,9 @@ import io.nyala.storage.orc.stream.OrcColumnDecoder.RowIndexLookup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a top-level or child column by combining its PRESENT stream, which marks the NULLs, with
- * its non-NULL values. For the child of a list or map, positions refer to elements instead of rows.
- * Not thread-safe.
+ * Decodes a top-level or child column of an ORC stripe by combining its PRESENT stream, which marks
+ * the NULLs, with its non-NULL values. For the child of a list or map, positions refer to elements
+ * instead of rows. Not thread-safe.
  */
 final class ColumnValues {
   private static final int SKIP_BATCH_SIZE = 4096;

@@ -10,10 +10,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes decimals. One stream contains the unscaled values as variable-length integers (LEB128). A
- * second stream contains the scale of each value. Values are rescaled if their scale differs from
- * that of the column type. As in Hive, a value with more fractional digits than the type allows is
- * rounded half up.
+ * Decodes the decimals of an ORC column. One stream contains the unscaled values as variable-length
+ * integers (LEB128). A second stream contains the scale of each value. Values are rescaled if their
+ * scale differs from that of the column type. As in Hive, a value with more fractional digits than
+ * the type allows is rounded half up.
  */
 final class DecimalDecoder implements ValueDecoder {
   private static final int MAX_LONG_DIGITS = 18;

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes strings that are stored as dictionary entry numbers.
+ * Decodes an ORC string column whose values are stored as the numbers of dictionary entries.
  *
  * <p>If the dictionary is small, the decoder returns dictionary vectors, which hold entry numbers
  * and share the dictionary. Filters and GROUP BY can then work on the entry numbers. For a large

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes strings and binary values that are stored one after the other, with their lengths in
- * another stream.
+ * Decodes the strings or binary values of an ORC column without a dictionary. The values are stored
+ * one after the other, with their lengths in another stream.
  */
 final class DirectStringDecoder implements ValueDecoder {
   /**

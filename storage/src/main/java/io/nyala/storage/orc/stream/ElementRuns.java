@@ -52,7 +52,7 @@ final class ElementRuns {
     }
   }
 
-  /** Completes the last run. Called once, after the last elements were added. */
+  /** Completes the last run. Call this method once, after the last range was added. */
   ElementRuns finish() {
     endRun();
     return this;
@@ -61,8 +61,8 @@ final class ElementRuns {
   /**
    * Decodes the selected elements and skips the others. A damaged file can contain huge list
    * lengths. Long ranges are therefore decoded in pieces of at most {@link
-   * #MAX_PREALLOCATED_ELEMENTS} elements. The bytes of each piece of that maximum size are reserved
-   * in {@code memory} until this method returns.
+   * #MAX_PREALLOCATED_ELEMENTS} elements. For each piece that reaches this maximum, memory is
+   * reserved in {@code memory} until this method returns.
    *
    * @param totalElements number of elements in the batch
    */

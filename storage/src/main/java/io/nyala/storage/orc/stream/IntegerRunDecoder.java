@@ -3,18 +3,18 @@ package io.nyala.storage.orc.stream;
 import java.util.Arrays;
 
 /**
- * Decodes run-length encoded integers. Complete runs are decoded directly into the caller's array.
- * If the caller needs only a part of a run, the rest is kept for the next call. A run of one
- * repeated number is expanded only when needed. Not thread-safe.
+ * Decodes the run-length encoded integers of an ORC stream. Complete runs are decoded directly into
+ * the caller's array. If the caller needs only a part of a run, the rest is kept for the next call.
+ * A run of one repeated number is expanded only when needed. Not thread-safe.
  */
 abstract class IntegerRunDecoder {
   /** Length of the longest run in both versions of the encoding. */
   static final int MAX_RUN_LENGTH = 512;
 
   /**
-   * Upper bound for the encoded size of one run. The terms are the maximum sizes of the parts that
-   * a run can have: header, base value, varint, values, and patches (the high bits of unusually
-   * large values).
+   * Upper bound for the encoded size of one run. The summands are the maximum sizes of the parts
+   * that a run can have: header, base value, varint, values, and patches (the high bits of
+   * unusually large values).
    */
   private static final int MAX_RUN_BYTES = 4 + 8 + 10 + 8 * MAX_RUN_LENGTH + 8 * 32;
 
@@ -105,7 +105,7 @@ abstract class IntegerRunDecoder {
     return skipped;
   }
 
-  /** Reads values. */
+  /** Reads the next {@code count} values into {@code target}, starting at index {@code from}. */
   final void read(long[] target, int from, int count) {
     int at = from;
     int end = from + count;
@@ -151,7 +151,7 @@ abstract class IntegerRunDecoder {
     return peekRunLength();
   }
 
-  /** Skips values. */
+  /** Skips the next {@code count} values. */
   final void skip(long count) {
     long remaining = count;
     while (remaining > 0) {

@@ -1,9 +1,9 @@
 package io.nyala.storage.orc.stream;
 
 /**
- * Decodes run-length encoding version 1. Each run begins with a control byte. If that byte is
- * between 0 and 127, the run has 3 to 130 values with a constant difference between neighbors. A
- * negative control byte -n means that n literal values follow.
+ * Decodes version 1 of ORC's integer run-length encoding. Each run begins with a control byte. If
+ * that byte is between 0 and 127, the run has 3 to 130 values with a constant difference between
+ * neighbors. A negative control byte -n means that n literal values follow.
  */
 final class IntegerRunsV1 extends IntegerRunDecoder {
   private static final int MIN_REPEATED_RUN_LENGTH = 3;

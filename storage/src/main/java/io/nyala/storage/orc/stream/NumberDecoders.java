@@ -6,7 +6,9 @@ import io.nyala.spi.vector.Vector;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Decoders for booleans, integers, dates and floating-point numbers. */
+/**
+ * Contains the decoders for ORC columns of booleans, integers, dates and floating-point numbers.
+ */
 final class NumberDecoders {
   private NumberDecoders() {}
 

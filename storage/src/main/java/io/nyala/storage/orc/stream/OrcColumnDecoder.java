@@ -6,8 +6,8 @@ import io.nyala.storage.column.ColumnRows;
 /**
  * Decodes one column of one stripe, in ascending row order only. The decoder skips rows that are
  * not requested. If there is an ORC row index, the decoder uses the index to jump over whole row
- * groups. The decoder is not thread-safe, but can be passed to another thread with proper
- * synchronization.
+ * groups. The decoder is not thread-safe, but may be handed over to another thread if the handover
+ * is synchronized.
  */
 public final class OrcColumnDecoder implements ColumnRows {
   private final ColumnValues values;

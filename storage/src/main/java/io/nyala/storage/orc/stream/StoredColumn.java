@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param tableType the column's type in the table. Every value of {@code fileType} is valid in this
  *     type without a conversion
  * @param fileType the column's type in the file
- * @param elementCount the number of the column's non-NULL values in the file; 0 if unknown. Only
- *     columns inside a list or map have this count. For all other columns it is -1
+ * @param elementCount for a column inside a list or map, the number of its non-NULL values in the
+ *     file, or 0 if that number is unknown; -1 for all other columns
  * @param children the child columns, in the order of the table's type; for a union, its members. An
  *     entry is null if the child is not read or is missing from the file
  */

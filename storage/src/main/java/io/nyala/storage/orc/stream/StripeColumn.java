@@ -38,7 +38,7 @@ public record StripeColumn(
     TimeZone writerZone,
     long stripeRowCount,
     OrcDecodingContext fileContext) {
-  /** Estimated size of string data after decompression, divided by its compressed size. */
+  /** The assumed ratio of the decompressed size of string data to its compressed size. */
   private static final int ESTIMATED_COMPRESSION_RATIO = 3;
 
   private static final TimeZone UTC = TimeZone.getTimeZone("UTC");

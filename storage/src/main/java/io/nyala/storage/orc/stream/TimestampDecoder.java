@@ -7,10 +7,10 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes timestamps into the wall-clock time of the writer's time zone. One stream has the seconds
- * since 2015-01-01 in the writer's time zone. A second stream has the nanoseconds without their
- * trailing decimal zeros. The lowest three bits of each number in the second stream encode how many
- * zeros were removed.
+ * Decodes the timestamps of an ORC column into the wall-clock time of the writer's time zone. One
+ * stream has the seconds since 2015-01-01 in the writer's time zone. A second stream has the
+ * nanoseconds without their trailing decimal zeros. The lowest three bits of each number in the
+ * second stream encode how many zeros were removed.
  *
  * <p>ORC writers round the seconds towards zero instead of down. If a timestamp is before 1970 and
  * has a fraction of at least one millisecond, its stored seconds are therefore too high by one.

@@ -3,7 +3,7 @@ package io.nyala.storage.orc.stream;
 import io.nyala.spi.vector.Vector;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the non-NULL values of one column. */
+/** Decodes the non-NULL values of one ORC column. */
 interface ValueDecoder {
   /**
    * Decodes the next rows.

@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds byte strings in one array. Page decoders add the strings, which are then converted to the
- * table's column type. The array has padding after the last byte, so that eight bytes can be loaded
- * from the beginning of any value.
+ * Holds byte strings in one array. The decoders of Parquet pages add the strings, and the strings
+ * are later converted to the table's column type. The array has padding after the last byte, so
+ * that eight bytes can be loaded from the beginning of any value.
  */
 final class ByteValues {
   byte[] data = new byte[PageCursor.PADDING];

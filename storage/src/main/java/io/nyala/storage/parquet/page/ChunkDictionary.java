@@ -8,16 +8,17 @@ import io.nyala.storage.column.SelectedValues;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dictionary of a column chunk. Data pages refer to its entries by id, which is the index of
- * the entry. The entries are converted to the column's type once, and not again for each row.
+ * The dictionary of a Parquet column chunk. Data pages refer to its entries by id, which is the
+ * index of the entry. The entries are converted to the column's type once, and not again for each
+ * row.
  *
  * <p>If a dictionary of strings is small, batches get dictionary vectors, which hold ids and share
  * the dictionary. Filters and GROUP BY can then work on the ids. For a large dictionary, each batch
  * gets copies of its own strings instead. Otherwise any retained batch would keep the whole
  * dictionary in memory.
  *
- * <p>Numbers and times are always copied out of the dictionary into flat vectors, because loops
- * over plain arrays are faster.
+ * <p>Numbers, dates and timestamps are always copied out of the dictionary into flat vectors,
+ * because loops over plain arrays are faster.
  */
 final class ChunkDictionary {
   private static final int MAX_SHARED_DICTIONARY_BYTES = 128 << 10;

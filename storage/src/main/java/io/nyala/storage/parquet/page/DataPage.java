@@ -3,9 +3,9 @@ package io.nyala.storage.parquet.page;
 import org.apache.parquet.format.Encoding;
 
 /**
- * One data page or dictionary page of a column chunk, as it is stored in the file. In a version 2
- * page, the repetition and definition levels come first and are not compressed. In a version 1
- * page, levels and values are compressed together.
+ * One data page or dictionary page of a Parquet column chunk, as it is stored in the file. In a
+ * version 2 page, the repetition and definition levels come first and are not compressed. In a
+ * version 1 page, levels and values are compressed together.
  *
  * @param firstRow index of the page's first row within the row group
  * @param rowCount number of rows in the page; -1 for a dictionary page

@@ -1,9 +1,10 @@
 package io.nyala.storage.parquet.page;
 
 /**
- * Decodes DELTA_BINARY_PACKED. The encoding stores deltas: the difference between each value and
- * the previous value. Within a block, the smallest delta is subtracted from every delta. The
- * results are bit-packed in miniblocks, each with its own bit width.
+ * Decodes integers in the Parquet encoding DELTA_BINARY_PACKED. The encoding stores deltas: the
+ * difference between each value and the previous value. Within a block, the smallest delta is
+ * subtracted from every delta. The results are bit-packed in miniblocks, each with its own bit
+ * width.
  */
 final class DeltaIntegerDecoder extends PageValueDecoder {
   private static final int MAX_BLOCK_SIZE = 1 << 16;

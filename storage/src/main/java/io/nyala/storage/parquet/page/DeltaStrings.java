@@ -1,8 +1,8 @@
 package io.nyala.storage.parquet.page;
 
 /**
- * Decodes byte strings whose lengths are delta-encoded: DELTA_LENGTH_BYTE_ARRAY and
- * DELTA_BYTE_ARRAY.
+ * Holds the decoders for the two Parquet encodings of byte strings whose lengths are delta-encoded:
+ * DELTA_LENGTH_BYTE_ARRAY and DELTA_BYTE_ARRAY.
  */
 final class DeltaStrings {
   /**
@@ -100,7 +100,7 @@ final class DeltaStrings {
       this.suffixes = new LengthsFirst(in);
     }
 
-    /** Returns whether the first value shares a prefix with the last value of the page before. */
+    /** Returns whether the first value shares a prefix with the last value of the previous page. */
     boolean continuesPreviousPage() {
       return nextValueIndex == 0 && prefixLengths.length > 0 && prefixLengths[0] > 0;
     }

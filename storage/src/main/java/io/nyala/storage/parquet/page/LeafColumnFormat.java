@@ -6,7 +6,8 @@ import java.util.function.UnaryOperator;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 
 /**
- * How the values of a column are stored in the file, and how they are converted.
+ * Describes how the values of a leaf column, a column of a primitive type, are stored in a Parquet
+ * file, and how they are converted to the table's type.
  *
  * @param fixedLengthBytes length of each value in bytes, if the type is FIXED_LEN_BYTE_ARRAY
  * @param maxRepetitionLevel the column's maximum repetition level, which is the number of lists and

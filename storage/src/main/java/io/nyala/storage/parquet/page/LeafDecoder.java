@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a leaf column of a nested column. The leaf column is a sequence of entries, each with a
- * repetition level and a definition level. Row boundaries can only be found from the repetition
- * levels, so no page can be skipped without opening it. Not thread-safe.
+ * Decodes one leaf column, that is, one column of primitive values, of a nested Parquet column. The
+ * leaf column is a sequence of entries, each with a repetition level and a definition level. Row
+ * boundaries can only be found from the repetition levels, so every page must be decompressed, even
+ * if its rows are skipped. Not thread-safe.
  */
 public final class LeafDecoder {
   private final LeafColumnFormat columnFormat;

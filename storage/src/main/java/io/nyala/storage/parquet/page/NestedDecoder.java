@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a column of type ARRAY, MAP or STRUCT. It decodes the leaf columns first, then computes
- * the lengths of lists and maps from their levels.
+ * Decodes a Parquet column of type ARRAY, MAP or STRUCT. Decodes the leaf columns first, and then
+ * computes the lengths of lists and maps from the repetition and definition levels of the leaves.
  */
 public final class NestedDecoder implements ColumnRows {
   private final Nesting typeTreeRoot;

@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The bytes of a page and a position in them. The page ends at the index {@code limit}. The array
+ * A cursor over the bytes of a Parquet page. The page ends at the index {@code limit}. The array
  * has {@link #PADDING} extra bytes after that index, so that decoders can load whole 8-byte words
  * near the end. Decoders must ignore these extra bytes. Not thread-safe.
  */

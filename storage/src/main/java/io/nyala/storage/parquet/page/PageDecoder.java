@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the values of the current page of a column chunk, and holds the chunk's dictionary. The
- * caller reads the repetition and definition levels, and uses them to determine how many values to
- * read. Not thread-safe.
+ * Decodes the values of the current page of a Parquet column chunk, and holds the chunk's
+ * dictionary. The caller reads the repetition and definition levels, and uses them to determine how
+ * many values to read. Not thread-safe.
  */
 final class PageDecoder {
   private final LeafColumnFormat columnFormat;
@@ -83,7 +83,8 @@ final class PageDecoder {
       }
     }
     throw new CorruptPageException(
-        "the first string of a column chunk shares a prefix with a previous string, but there is none");
+        "the first string of a column chunk shares a prefix with a previous string, but no"
+            + " previous string exists");
   }
 
   private void open(DataPage page) {
@@ -120,7 +121,8 @@ final class PageDecoder {
 
   /**
    * Returns a decoder for a page's repetition or definition levels. Returns null if {@code
-   * maxLevel} is 0. Some writers store levels even then; this method skips those bytes.
+   * maxLevel} is 0. Some writers store levels even if the maximum level is 0; this method skips
+   * those bytes.
    *
    * @param size length of the encoded levels in bytes; -1 if the levels begin with their own
    *     length, as in a version 1 page
@@ -276,7 +278,7 @@ final class PageDecoder {
     return nonNullCount;
   }
 
-  /** The values of a page that has only nulls. */
+  /** The decoder for a page that has only NULLs. It reads nothing. */
   private static final class NoValues extends PageValueDecoder {
     private static final NoValues INSTANCE = new NoValues();
 

@@ -2,7 +2,7 @@ package io.nyala.storage.parquet.page;
 
 import org.apache.parquet.format.Encoding;
 
-/** Selects the decoder for the encoding of a page's values. */
+/** Selects the decoder that matches the encoding of the values in a Parquet page. */
 final class PageEncodings {
   private PageEncodings() {}
 

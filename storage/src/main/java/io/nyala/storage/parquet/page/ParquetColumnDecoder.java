@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a column that is not nested, and thus has one value or NULL per row. A page is
+ * Decodes a Parquet column that is not nested, and thus has one value or NULL per row. A page is
  * decompressed when one of its rows is requested; pages without requested rows are never
  * decompressed.
  */

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the strings that a table with delimited text cannot store. As in Hive, INSERT writes line
+ * Checks whether a table with delimited text can store a string. As in Hive, INSERT writes line
  * breaks and delimiters inside strings unchanged. A later query would then split such a string into
  * several rows or columns.
  */
@@ -71,9 +71,9 @@ public final class StorableText {
   }
 
   /**
-   * Returns the reason why a string would be read back differently from the table; null if the
-   * string can be stored safely. The reason begins with a verb ("has a line break ..."), and the
-   * caller puts the subject in front.
+   * Returns the reason why a string would change if it were written to the table and read back;
+   * null if the string can be stored safely. The reason begins with a verb ("has a line break
+   * ..."), and the caller puts the subject in front.
    *
    * @param level nesting depth of the string: 0 for a top-level column, plus 1 for each enclosing
    *     array or struct and 2 for each enclosing map

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AggregateCollector {
   /**
-   * Calls of the SQL function GROUPING get placeholders too. This large offset is added to their
-   * positions, so that they cannot collide with the placeholders of aggregate calls.
+   * The offset that is added to the position of a placeholder for a call of the SQL function
+   * GROUPING. The offset is large, so that these placeholders cannot collide with the placeholders
+   * of aggregate calls.
    */
   private static final int GROUPING_PLACEHOLDER_OFFSET = 1 << 20;
 
@@ -96,8 +97,8 @@ public final class AggregateCollector {
   }
 
   /**
-   * Registers an aggregate call, unless the block already has an equal one, and returns its
-   * placeholder.
+   * Registers an aggregate call, unless the query block already has an equal call, and returns the
+   * call's placeholder.
    */
   RexNode add(Call call) {
     int index = callIndexByEqualityKey.computeIfAbsent(call.equalityKey(), key -> calls.size());

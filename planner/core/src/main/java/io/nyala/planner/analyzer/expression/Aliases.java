@@ -9,8 +9,8 @@ import org.apache.calcite.rex.RexNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The column aliases of a SELECT list. Clauses such as ORDER BY and HAVING use them to resolve
- * names.
+ * The column aliases of a SELECT list. Clauses such as ORDER BY and HAVING use these aliases to
+ * resolve names.
  */
 public final class Aliases {
   /** An empty set of aliases, for clauses that cannot refer to aliases. */
@@ -29,7 +29,7 @@ public final class Aliases {
     COLUMNS_FIRST
   }
 
-  /** The expression behind an alias, and the table columns that the expression reads. */
+  /** The expression that an alias names, and the table columns that the expression reads. */
   public record AliasedExpression(RexNode node, Set<ColumnUse> columnUses) {}
 
   private final Map<String, AliasedExpression> expressionsByAlias;

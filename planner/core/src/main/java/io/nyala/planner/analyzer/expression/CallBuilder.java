@@ -57,7 +57,7 @@ public final class CallBuilder {
   private final String enclosingViewOrPolicy;
   private final ComparisonBuilder comparisonBuilder;
 
-  /** Creates a builder for the calls that are analysed in the given analysis context. */
+  /** Creates a builder that uses the functions and the RexBuilder of the given analysis context. */
   public CallBuilder(AnalysisContext analysisContext) {
     this.functions = analysisContext.functions();
     this.rexBuilder = analysisContext.rexBuilder();
@@ -160,7 +160,10 @@ public final class CallBuilder {
     return convertLiteralExactly(value, type).orElseGet(() -> rexBuilder.cast(value, type));
   }
 
-  /** Converts a literal to another type if its value stays exactly the same, else returns empty. */
+  /**
+   * Converts a literal to another type. Returns empty if the value is not a non-NULL literal, or if
+   * the conversion would change the value.
+   */
   Optional<RexNode> convertLiteralExactly(RexNode value, DataType type) {
     return value instanceof RexLiteral literal && !literal.isNull()
         ? LiteralReader.read(literal)

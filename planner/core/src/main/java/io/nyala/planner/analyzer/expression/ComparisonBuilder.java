@@ -265,7 +265,7 @@ final class ComparisonBuilder {
 
   /**
    * Returns a comparison type that requires converting only the literals; empty if there is no such
-   * type. The type exists if all non-literal values have the same integer or decimal type, and
+   * type. Such a type exists if all non-literal values have the same integer or decimal type, and
    * every literal converts to that type without loss. A compared column then needs no cast, and
    * file readers can use the comparison to skip data.
    */

@@ -41,8 +41,8 @@ final class DateFormatterArgument {
 
   /**
    * Returns the call's arguments, followed by the formatter style if it is needed. The style is
-   * omitted if the call uses no date pattern, or if the style is the default, "smart". A call that
-   * uses the default pattern needs only the style "simple".
+   * omitted if the call uses no date pattern, or if the style is the default, "smart". If the call
+   * relies on the default pattern, the style is passed only if it is "simple".
    */
   List<RexNode> withFormatterArgument(
       String function, List<RexNode> arguments, CallBuilder calls, Location location) {

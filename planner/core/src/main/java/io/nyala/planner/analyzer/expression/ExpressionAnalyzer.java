@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates parsed SQL expressions to Calcite expressions. Resolves names against the columns of a
- * {@link Scope}, chooses function overloads and adds implicit casts. Each SQL clause has its own
- * instance. The instance records which table columns the expressions read; see {@link
- * #columnUses()}. The user's privileges are checked against these columns.
+ * {@link Scope}, chooses function overloads and adds implicit casts. The caller creates one
+ * instance for each SQL clause. The instance records which table columns the expressions read; see
+ * {@link #columnUses()}. The user's privileges are checked against these columns.
  */
 public final class ExpressionAnalyzer {
   private static final Set<String> CURRENT_DATE_AND_TIME_FUNCTIONS =
@@ -143,8 +143,8 @@ public final class ExpressionAnalyzer {
   }
 
   /**
-   * Marks the table columns of {@link #columnUses()} as affecting the result. The user needs SELECT
-   * on marked columns.
+   * Marks the table columns of {@link #columnUses()} as affecting the result. The user needs the
+   * SELECT privilege on the marked columns.
    */
   public void markColumnsUsed() {
     columnUses.forEach(ColumnUse::markAffectsResult);
@@ -279,7 +279,10 @@ public final class ExpressionAnalyzer {
     return rexBuilder.literal(result);
   }
 
-  /** Analyzes {@code INTERVAL (expression) unit}. As in Hive, FLOAT and DOUBLE are refused. */
+  /**
+   * Analyzes {@code INTERVAL (expression) unit}. As in Hive, the expression must not have the type
+   * FLOAT or DOUBLE.
+   */
   private RexNode analyzeNonLiteralInterval(SqlExpression.Interval interval) {
     RexNode count = analyze(interval.value());
     DataType type = CallBuilder.typeOf(count);
@@ -475,7 +478,8 @@ public final class ExpressionAnalyzer {
 
   /**
    * Returns the current date or time in UTC for row filters and masks. Filters and masks ignore the
-   * session's time zone, because a user could otherwise change the zone to see other rows.
+   * session's time zone, because a user could otherwise change the zone in order to see rows or
+   * values that the policy hides.
    */
   private RexNode currentTimeInUtc(SqlExpression.Call call) {
     accessTracker.markPlanNotReusable();
@@ -656,7 +660,8 @@ public final class ExpressionAnalyzer {
             element.location(),
             "The left side of IN has "
                 + row.fields().size()
-                + " values, so each entry of the IN list must be a row with the same number of values");
+                + " values, so each entry of the IN list must be a row with the same number of"
+                + " values");
       }
       List<RexNode> fieldEqualities = new ArrayList<>();
       for (int i = 0; i < left.size(); i++) {

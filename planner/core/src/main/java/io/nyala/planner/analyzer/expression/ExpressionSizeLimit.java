@@ -9,8 +9,8 @@ import org.apache.calcite.rex.RexNode;
 /**
  * Rejects expressions whose translation to a Calcite tree is far larger than their SQL text. {@code
  * CASE x WHEN}, BETWEEN and NULLIF repeat an operand: {@code x BETWEEN a AND b} becomes {@code x >=
- * a AND x <= b}. If these constructs are nested in each other, the size grows exponentially, and so
- * does the time for planning. Not thread-safe.
+ * a AND x <= b}. If these constructs are nested in each other, the size of the tree and the
+ * planning time grow exponentially. Not thread-safe.
  */
 final class ExpressionSizeLimit {
   /** An expression with at most this many nodes is always accepted. */
@@ -46,7 +46,8 @@ final class ExpressionSizeLimit {
           "An expression is too large: it expands to more than "
               + ALWAYS_ACCEPTED_NODES
               + " parts, because CASE, BETWEEN and NULLIF repeat their operands for each"
-              + " comparison. If these constructs are nested, compute the inner ones as columns of a"
+              + " comparison. If these constructs are nested, compute the inner ones as columns"
+              + " of a"
               + " subquery");
     }
     return expression;

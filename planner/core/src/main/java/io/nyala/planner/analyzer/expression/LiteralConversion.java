@@ -49,8 +49,8 @@ final class LiteralConversion {
   }
 
   /**
-   * Returns the number as a value of the type, or empty if the type cannot hold it exactly. DOUBLE
-   * is an exception: every number is accepted, and is rounded if necessary.
+   * Returns the number as a literal of the given type, or empty if the type cannot hold the number
+   * exactly. For DOUBLE, however, every number is accepted, and is rounded if necessary.
    */
   static Optional<Literal> convertExactly(BigDecimal value, DataType type) {
     return switch (type.kind()) {

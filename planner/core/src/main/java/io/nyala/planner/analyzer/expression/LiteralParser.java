@@ -122,8 +122,9 @@ final class LiteralParser {
   }
 
   /**
-   * Removes leading zeros, and fraction digits that cannot affect rounding. Shortening the text is
-   * necessary because BigDecimal's parsing time grows with the square of the text's length.
+   * Removes the leading zeros of a number, and the fraction digits that cannot affect rounding.
+   * Shortening the text is necessary because BigDecimal's parsing time grows with the square of the
+   * text's length.
    */
   private static String withoutInsignificantDigits(String text) {
     int point = text.indexOf('.');
@@ -134,7 +135,8 @@ final class LiteralParser {
     }
     int integerPart = end - from;
     if (integerPart > DataType.MAX_DECIMAL_PRECISION) {
-      // Returns a short substitute that also has too many digits, so that the caller rejects it.
+      // The number has too many digits. Return a shorter number that still has too many digits, so
+      // that the caller rejects it.
       return "1" + "0".repeat(DataType.MAX_DECIMAL_PRECISION);
     }
     return text.substring(from, Math.min(text.length(), end + 2 + DataType.MAX_DECIMAL_PRECISION));
@@ -321,7 +323,8 @@ final class LiteralParser {
                 + kind
                 + " literal '"
                 + text
-                + "' to a value. Check the literal's format and that each of its numbers is in range");
+                + "' to a value. Check the literal's format and that each of its numbers is in"
+                + " range");
     if (cause != null) {
       error.initCause(cause);
     }

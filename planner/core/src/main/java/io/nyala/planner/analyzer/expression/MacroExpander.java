@@ -98,17 +98,16 @@ public final class MacroExpander {
             call.location(),
             "Wrong arguments '"
                 + macro.name()
-                + "': parameter "
+                + "': this macro's parameter "
                 + parameters.get(i).name()
                 + " has type "
                 + to.hiveName()
                 + ", but the argument has type "
                 + from.hiveName());
       }
-      // Each parameter becomes an alias for its argument. The alias lists no table columns for the
-      // privilege check,
-      // because the caller already recorded these columns when it analysed
-      // the argument.
+      // Each parameter becomes an alias for its argument. An alias can list the table columns that
+      // it reads, so that the user's privileges on them are checked. Here that list is empty,
+      // because the caller recorded the argument's columns when it analysed the argument.
       values.put(
           parameters.get(i).name(),
           new Aliases.AliasedExpression(calls.convert(arguments.get(i), to), Set.of()));

@@ -16,10 +16,10 @@ final class SessionFunctions {
   /**
    * Returns the value of a call; empty if the function is not a session function.
    *
-   * @param mode where the call is written: in the statement itself, in a view, or in a row filter
-   *     or mask. The mode matters only for {@code logged_in_user()}. If user A has logged in and
-   *     impersonates user B, {@code logged_in_user()} normally returns A. Inside a view, row filter
-   *     or mask it returns B
+   * @param mode tells where the call is written: in the statement itself, in a view, or in a row
+   *     filter or mask. The mode matters only for {@code logged_in_user()}. If user A has logged in
+   *     and impersonates user B, {@code logged_in_user()} normally returns A. Inside a view, row
+   *     filter or mask it returns B
    */
   static Optional<String> evaluate(
       SqlExpression.Call call, PlannerContext context, AuthorizationMode mode) {

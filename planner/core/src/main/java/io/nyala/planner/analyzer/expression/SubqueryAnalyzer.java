@@ -239,8 +239,8 @@ final class SubqueryAnalyzer {
       List<RexNode> originalLeft, List<RexNode> convertedLeft, RelNode convertedSubquery) {}
 
   /**
-   * Analyses both sides of a comparison with a subquery, and converts them to a common type. This
-   * conversion turns an inconvertible string in the subquery's result into NULL.
+   * Analyses both sides of a comparison with a subquery, and converts them to a common type. If a
+   * string in the subquery's result cannot be converted to that type, the conversion yields NULL.
    *
    * @param isEquality whether the comparison is an equality. In an equality, an inconvertible
    *     string must count as different from every value, whereas NULL would count as unknown. Rows

@@ -62,8 +62,8 @@ public final class TableFunctionAnalyzer {
   }
 
   /**
-   * Checks that the called function is not a built-in table function. Used where the SQL text needs
-   * a single value.
+   * Checks that the called function is not a built-in table function. Call this method where the
+   * SQL syntax expects a single value.
    *
    * @throws NyalaException TABLE_FUNCTION_PLACE if the function is a built-in table function
    */

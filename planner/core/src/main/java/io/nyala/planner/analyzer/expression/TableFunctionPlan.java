@@ -39,7 +39,8 @@ record TableFunctionPlan(
     ColumnSource columnSource) {
   /**
    * The maximum amount by which n may exceed the number of values in {@code stack(n, values)}. The
-   * function adds rows of NULLs until there are n rows, and each row enlarges the plan.
+   * limit is needed because the function adds rows of NULLs until there are n rows, and each row
+   * enlarges the plan.
    */
   private static final int MAX_STACK_PADDING_ROWS = 10_000;
 

@@ -115,11 +115,11 @@ final class UserFunctionAnalyzer {
   }
 
   /**
-   * Builds the call of an aggregate function. The aggregation operator runs only built-in
-   * functions. A separate step before that operator therefore computes the user-defined aggregate
-   * and adds a result column to the rows. In one row of each group, the column holds the group's
-   * result. In the other rows the column is NULL. The aggregation operator then picks the non-NULL
-   * value.
+   * Builds the call of a user-defined aggregate function. The engine's aggregation operator runs
+   * only built-in functions. A separate plan step below that operator therefore computes the
+   * user-defined aggregate and adds a result column to the rows. In one row of each group, the
+   * column holds the group's result. In the other rows the column is NULL. The aggregation operator
+   * then picks the non-NULL value.
    *
    * <p>An empty group has no row to hold the result. A group can be empty if the query has no GROUP
    * BY keys or uses grouping sets. For these queries, a second call computes the function's value

@@ -51,7 +51,7 @@ public final class WindowAnalyzer {
 
   /**
    * Aggregate functions that support DISTINCT in a window. DISTINCT keeps only one of several equal
-   * values, and the result of these functions does not depend on which one is kept.
+   * values, and the result of these functions does not depend on which of the values is kept.
    */
   private static final Set<String> FUNCTIONS_SUPPORTING_DISTINCT =
       Set.of(
@@ -93,7 +93,10 @@ public final class WindowAnalyzer {
     this.namedWindows = namedWindows;
   }
 
-  /** Returns whether the function needs an OVER clause. An example is {@code rank}. */
+  /**
+   * Returns whether the function can only be called with an OVER clause, as is the case for {@code
+   * rank}.
+   */
   static boolean requiresOverClause(String name) {
     return RANKING_FUNCTIONS.contains(name) || VALUE_OF_OTHER_ROW_FUNCTIONS.contains(name);
   }
@@ -186,7 +189,8 @@ public final class WindowAnalyzer {
           window.location(),
           "The window '"
               + name
-              + "' is defined in terms of itself. Remove the circular reference from the WINDOW clause");
+              + "' is defined in terms of itself. Remove the circular reference from the WINDOW"
+              + " clause");
     }
     Window base = resolvedNamedWindows.get(name);
     if (base == null) {

@@ -32,11 +32,11 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns that are available after GROUP BY: the keys, then the results of the aggregate calls.
- * The caller first analyses each expression against the ungrouped input. {@link #rewrite} then
- * replaces the grouping keys and aggregate calls in an expression by references to the columns
- * after grouping. It throws an error if the expression uses an input column outside a grouping key
- * or an aggregate call.
+ * Builds the aggregation of a query block, and provides the columns that are available after GROUP
+ * BY: the keys, then the results of the aggregate calls. The caller first analyses each expression
+ * against the ungrouped input. {@link #rewrite} then replaces the grouping keys and aggregate calls
+ * in an expression by references to the columns after grouping. That method throws an error if the
+ * expression uses an input column anywhere else than in a grouping key or an aggregate call.
  *
  * <pre>
  *   Aggregate(keys, calls)
@@ -51,12 +51,15 @@ final class GroupedScope {
   private final Scope groupedScope;
   private final Map<RexNode, Integer> keyPositions = new HashMap<>();
 
-  /** Null if the query has no grouping sets. */
+  /** Adds the plan nodes for grouping sets; null if the query has no grouping sets. */
   private final @Nullable GroupingExpansion groupingExpansion;
 
   private final AggregateCollector aggregateCollector;
 
-  /** The column references in the SQL text, by position in the input row; for error messages. */
+  /**
+   * The column references in the SQL text, by position in the input row. Error messages quote these
+   * references.
+   */
   private final Map<Integer, ColumnName> columnReferencesByField;
 
   /** The view, row filter or column mask that contains this query; empty for the user's own SQL. */
@@ -319,8 +322,8 @@ final class GroupedScope {
   private RuntimeException notGroupedError(int index) {
     ColumnName name = columnReferencesByField.get(index);
     if (name == null) {
-      // Correlated references are not recorded with their name and location. This column is
-      // referenced only from a subquery, so the error has no location.
+      // Only a subquery refers to this column. The name and location of such a correlated reference
+      // are not recorded, so the error has no location.
       String column =
           ungroupedScope.fields().stream()
               .filter(field -> field.position() == index)

@@ -29,8 +29,9 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /**
- * Expands GROUP BY with several grouping sets. The input is read once. Each row is copied for every
- * set, with NULL for the keys that are not in the set. The id of the set becomes an additional key.
+ * Plans a GROUP BY with several grouping sets as one ordinary aggregation. The input is read once.
+ * Each row is copied for every set, with NULL for the keys that are not in the set. The id of the
+ * set becomes an additional key.
  *
  * <pre>
  *   FullJoin(on id)                         adds the grand total row if the input is empty
@@ -52,7 +53,8 @@ final class GroupingExpansion {
 
   /**
    * Aggregate functions that return a non-NULL value for an empty input, and must be evaluated to
-   * get that value. COUNT is not listed, because the constant 0 is used in its place.
+   * get that value. COUNT is not listed, because its result for an empty input is known to be the
+   * constant 0.
    */
   private static final Set<String> NON_NULL_ON_EMPTY_INPUT =
       Set.of(

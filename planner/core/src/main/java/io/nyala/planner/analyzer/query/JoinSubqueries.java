@@ -207,7 +207,10 @@ final class JoinSubqueries {
         && conditionScope.correlationVariables().contains(variable.id);
   }
 
-  /** Applies {@code rewrite} to every field access in a tree, including those in its subqueries. */
+  /**
+   * Applies {@code rewrite} to every field access in a tree, including the field accesses in the
+   * tree's subqueries.
+   */
   private static RelNode rewriteFieldAccesses(RelNode rel, RexShuttle rewrite) {
     RexShuttle recursiveRewrite =
         new RexShuttle() {

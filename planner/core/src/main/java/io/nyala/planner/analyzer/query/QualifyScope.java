@@ -15,7 +15,8 @@ import org.apache.calcite.rex.RexShuttle;
 /**
  * Plans the QUALIFY clause of a query block. QUALIFY filters rows by the results of window
  * functions. All window functions of the block, including those in SELECT and ORDER BY, are
- * computed before this filter, because their windows must include the rows that the filter removes.
+ * computed before this filter, because the windows must still include the rows that the filter
+ * removes.
  *
  * <pre>
  *   Filter(QUALIFY condition)

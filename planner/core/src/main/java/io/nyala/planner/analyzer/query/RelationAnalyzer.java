@@ -130,8 +130,8 @@ public final class RelationAnalyzer {
     List<Field> fields = new ArrayList<>(left.fields());
     int offset = left.rel().getRowType().getFieldCount();
     right.fields().forEach(field -> fields.add(field.shifted(offset)));
-    // The scope of the condition is built on a cross join, because the condition can refer to both
-    // sides even if the actual join (LEFT SEMI) returns only the left side.
+    // The names in the join condition are resolved against a cross join, because the condition can
+    // refer to both sides even if the actual join returns only the left side, as LEFT SEMI does.
     RelNode crossJoin = createLogicalJoin(left, right, trueCondition(), JoinRelType.INNER);
     Scope scope = new Scope(crossJoin, fields, enclosingQueryScope);
     if (join.condition() instanceof JoinCondition.Using using) {

@@ -11,8 +11,8 @@ import org.apache.calcite.rex.RexVisitorImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the names of the result columns of one SELECT list by Hive's rules. The items must be
- * processed from left to right.
+ * Derives the names of the result columns of one SELECT list by Hive's rules. The caller must
+ * process the items of the SELECT list from left to right.
  */
 final class ResultColumnNamer {
   private final Set<String> usedNames = new HashSet<>();

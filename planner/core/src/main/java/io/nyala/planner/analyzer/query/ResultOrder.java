@@ -12,8 +12,8 @@ import java.util.Optional;
  * Hive's DISTRIBUTE BY and SORT BY. Both forms can have a LIMIT.
  *
  * <p>SORT BY normally sorts the rows of each task separately. With a LIMIT, however, SORT BY has
- * the same result as ORDER BY, because the first rows of each task are sorted again globally by the
- * same keys.
+ * the same result as ORDER BY, because the first rows of all tasks are collected and sorted again
+ * by the same keys before the LIMIT is applied.
  *
  * @param sortBy keys of ORDER BY or SORT BY
  * @param distributeBy keys of DISTRIBUTE BY

@@ -38,9 +38,9 @@ final class RowOrderAnalyzer {
   }
 
   /**
-   * Applies the ordering clauses and LIMIT to a set operation or VALUES. A sort or distribution key
-   * is the position of an output column, the name of an output column, or an expression over output
-   * columns.
+   * Applies ORDER BY, SORT BY, DISTRIBUTE BY and LIMIT to the rows of a set operation or of VALUES.
+   * A sort or distribution key is the position of an output column, the name of an output column,
+   * or an expression over output columns.
    */
   AnalyzedQuery applyToQueryResult(AnalyzedQuery rows, ResultOrder resultOrder) {
     List<SqlExpression> expressions = resultOrder.keys();

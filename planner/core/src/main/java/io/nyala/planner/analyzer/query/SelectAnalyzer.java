@@ -56,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The expressions of all clauses after WHERE are first analysed against the ungrouped input. If the
- * block has a GROUP BY or aggregates, {@link GroupedScope} then rewrites them to refer to the
- * columns after grouping.
+ * block has a GROUP BY or aggregates, {@link GroupedScope} then rewrites these expressions to refer
+ * to the columns after grouping.
  */
 final class SelectAnalyzer {
   private final AnalysisContext analysisContext;
@@ -123,8 +123,8 @@ final class SelectAnalyzer {
         RexNode condition = groupedScope.rewrite(having);
         currentScope = applyFilter(currentScope, condition, List.of());
         // Correlated subqueries in SELECT and ORDER BY refer to the grouped row through a
-        // correlation variable. They are evaluated after HAVING, so the filtered scope must keep
-        // the same variable.
+        // correlation variable. These subqueries are evaluated after HAVING, so the filtered scope
+        // must keep the same variable.
         currentScope = currentScope.withCorrelationOf(groupedScope.scope());
       }
     }
@@ -247,9 +247,9 @@ final class SelectAnalyzer {
                 .withWindows(select.windows());
         RexNode node = analyzer.analyze(expression.expression());
         if (!(expression.expression() instanceof SqlExpression.ColumnName)) {
-          // The user needs SELECT on the expression's columns even if no outer query reads the
-          // result. The expression may still be evaluated, and its errors could reveal column
-          // values.
+          // The user needs the SELECT privilege on the expression's columns even if no outer query
+          // reads the result. The expression may still be evaluated, and its errors could reveal
+          // column values.
           analyzer.markColumnsUsed();
         }
         columnNames.putAll(analyzer.columnReferencesByField());
@@ -422,7 +422,8 @@ final class SelectAnalyzer {
     if (analysisContext.isViewDefinition()) {
       // Analysing an expression of a view definition also qualifies its column names in the stored
       // text: c becomes t.c. The keys inside GROUPING SETS are analysed only for this side effect.
-      // Unqualified, these keys would not match the qualified GROUP BY keys in the stored text.
+      // Without qualifiers, these keys would not match the qualified GROUP BY keys in the stored
+      // text.
       new ExpressionAnalyzer(analysisContext, scope)
           .withAliases(aliases(items, Aliases.Precedence.COLUMNS_FIRST))
           .analyze(select.keysInGroupingSets());
@@ -433,8 +434,8 @@ final class SelectAnalyzer {
   /**
    * Resolves a column position in GROUP BY, as in {@code GROUP BY 2}. Returns the zero-based index
    * of the SELECT item, or empty if the expression is not a column position. A number is not read
-   * as a position if the SELECT item at that position contains an aggregate. It is never read as a
-   * position if {@code hive.groupby.position.alias} is false. This setting defaults to true in
+   * as a position if the SELECT item at that position contains an aggregate. A number is never read
+   * as a position if {@code hive.groupby.position.alias} is false. This setting defaults to true in
    * Nyala and false in Hive.
    */
   private OptionalInt resolveGroupByOrdinal(

@@ -81,9 +81,9 @@ final class SetOperationAnalyzer {
   }
 
   /**
-   * Returns the rows that occur in every input. Two NULLs count as equal, unlike in a join. With
-   * ALL, a row that occurs m times in one input and n times in the other occurs min(m, n) times in
-   * the result.
+   * Plans INTERSECT, which returns the rows that occur in every input. Two NULLs count as equal,
+   * unlike in a join. With ALL, a row that occurs m times in one input and n times in the other
+   * occurs min(m, n) times in the result.
    *
    * <pre>
    * Without ALL:
@@ -134,11 +134,11 @@ final class SetOperationAnalyzer {
   }
 
   /**
-   * Returns the rows of the first input that do not occur in any other input, without duplicates.
-   * With ALL, duplicates are kept, and each copy of a row in another input removes one copy from
-   * the first input. For this purpose, an additional column {@code i} numbers the copies of each
-   * row, once in the first input and once in the union of the other inputs. A copy is removed if
-   * the other inputs have the same row with the same number.
+   * Plans EXCEPT, which returns the rows of the first input that do not occur in any other input,
+   * without duplicates. With ALL, duplicates are kept, and each copy of a row in another input
+   * removes one copy from the first input. For this purpose, an additional column {@code i} numbers
+   * the copies of each row, once in the first input and once in the union of the other inputs. A
+   * copy is removed if the other inputs have the same row with the same number.
    *
    * <pre>
    *   Filter(m = 0)
@@ -172,7 +172,7 @@ final class SetOperationAnalyzer {
   }
 
   /**
-   * Adds a column that numbers the copies of each row: 1 for the first one, 2 for the second, and
+   * Adds a column that numbers the copies of each row: 1 for the first copy, 2 for the second, and
    * so on.
    */
   private RelNode numberDuplicates(RelNode input) {

@@ -28,8 +28,8 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 
 /**
- * Analyses VALUES. Columns are named {@code col1}, {@code col2}, … and have the common type of
- * their values.
+ * Analyses VALUES. Columns are named {@code col1}, {@code col2}, … and each column has the common
+ * type of its values.
  */
 final class ValuesAnalyzer {
   private final AnalysisContext analysisContext;

@@ -37,13 +37,13 @@ public final class AnalysisContext {
   private static final int MAX_QUERIES = 20_000;
 
   /**
-   * Limit on the expression nodes that calls of SQL macros add to one SQL text. One macro expansion
-   * can multiply the node count by the size of the macro's body before the count is checked again.
-   * The limit is low enough that this product cannot overflow an int.
+   * Limit on the expression nodes that calls of SQL macros add to one SQL text. The count is
+   * checked only between two macro expansions, and one expansion can multiply the count by the size
+   * of the macro's body. The limit is low enough that the multiplied count cannot overflow an int.
    */
   private static final int MAX_MACRO_NODES = 200_000;
 
-  /** The database of unqualified table names. */
+  /** The database in which unqualified table names are looked up. */
   private final String database;
 
   /** The common tables of the innermost WITH clause in scope; null if there is none. */
@@ -56,8 +56,8 @@ public final class AnalysisContext {
   private final String currentCommonTableName;
 
   /**
-   * Counters for the SQL text that is being analysed. They give each table reference a number, and
-   * count the queries in the text and the syntax nodes that its macros expand to.
+   * Counters for the SQL text that is being analysed. The counters give each table reference a
+   * number, and count the queries in the text and the syntax nodes that its macros expand to.
    */
   private final TextCounters textCounters;
 
@@ -298,7 +298,7 @@ public final class AnalysisContext {
    * Returns the value of a session setting. Use this method for settings that change the meaning of
    * SQL text. Such settings apply only to the text that the user sends. Views and policies must
    * give the same rows in every session, so their SQL ignores session settings. The query of CREATE
-   * VIEW ignores them too.
+   * VIEW ignores these settings too.
    *
    * @param defaultValue the value that applies if the setting is ignored or not set
    */
@@ -348,7 +348,7 @@ public final class AnalysisContext {
     return origin;
   }
 
-  /** Returns the database of unqualified table names. */
+  /** Returns the database in which unqualified table names are looked up. */
   public String database() {
     return database;
   }

@@ -11,10 +11,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The common table expressions (named queries) of one WITH clause. A common table is analysed again
- * for each reference to it. Its query can refer to all other common tables of the same WITH, both
- * earlier and later ones. A common table cannot refer to itself: in {@code WITH t AS (SELECT * FROM
- * t)}, the inner {@code t} is looked up outside this WITH.
+ * The common table expressions (named queries) of one WITH clause. Each of these queries is called
+ * a common table. A common table is analysed again for each reference to it. Its query can refer to
+ * all other common tables of the same WITH, both earlier and later ones. A common table cannot
+ * refer to itself: in {@code WITH t AS (SELECT * FROM t)}, the inner {@code t} is looked up outside
+ * this WITH.
  */
 final class CommonTables {
   /**

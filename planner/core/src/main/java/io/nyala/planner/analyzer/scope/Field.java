@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A column that is in scope for expressions. For access checks, a field also records the columns of
  * tables and views from which its value comes. Each such column is a {@link ColumnUse}, which holds
- * the column's name and the place in FROM where its table is named.
+ * the column's name and the reference to its table in a FROM clause.
  *
  * @param qualifier the table alias or table name that qualifies the column, in lower case; empty if
  *     there is none

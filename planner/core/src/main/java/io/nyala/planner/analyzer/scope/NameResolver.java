@@ -28,7 +28,7 @@ public final class NameResolver {
    *
    * @throws NyalaException INVALID_COLUMN or INVALID_COLUMN_REFERENCE if there is no such column,
    *     SEMANTIC_ERROR if several fields have the name, ACCESS_DENIED if the user is not permitted
-   *     to learn whether the column exists, NOT_SUPPORTED if its type cannot be read
+   *     to learn whether the column exists, NOT_SUPPORTED if Nyala cannot read the column's type
    */
   public ResolvedColumn resolve(ColumnName name, Scope scope) {
     ResolvedColumn resolved = find(name, scope);
@@ -59,7 +59,7 @@ public final class NameResolver {
 
   /**
    * Returns the field that a name refers to, or null if neither this query block nor an enclosing
-   * block has such a field. Unlike {@link #resolve}, does not record the reference.
+   * block has such a field. Unlike {@link #resolve}, this method does not record the reference.
    */
   public @Nullable ResolvedColumn find(ColumnName name, Scope scope) {
     for (Scope current = scope; current != null; current = current.outer()) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input columns that the expressions of one query block can refer to, with a link to the scope
  * of the enclosing block. A name that is not found in this scope is looked up in the enclosing
- * blocks. If it is found there, it becomes a correlated reference.
+ * blocks. A name that is found in an enclosing block becomes a correlated reference.
  */
 public final class Scope {
   private final RelNode rel;
@@ -41,8 +41,9 @@ public final class Scope {
   }
 
   /**
-   * Returns a copy of this scope that uses the correlation variable of {@code other}. Both scopes
-   * must have the same fields.
+   * Returns a copy of this scope that uses the correlation variable of {@code other}. Correlated
+   * subqueries refer to a scope's current row through that variable. Both scopes must have the same
+   * fields.
    */
   public Scope withCorrelationOf(Scope other) {
     Scope copy = new Scope(rel, fields, outer);

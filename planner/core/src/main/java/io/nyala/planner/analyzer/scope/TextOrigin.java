@@ -5,10 +5,11 @@ import java.util.Optional;
 
 /**
  * Identifies the view or policy (row filter or column mask) whose SQL text contains an expression.
- * If views or policies are nested, the origin is the outermost one. Each function call stores its
- * origin as a string: {@code "view db.v"}, {@code "policy db.t"}, or {@code ""} for the statement
- * itself. If the call fails at run time, the origin is used to redact the error message, because
- * the message must not reveal the contents of the view or policy.
+ * This view or policy is called the expression's origin. If views or policies are nested, the
+ * origin is the outermost one. Each function call stores its origin as a string: {@code "view
+ * db.v"}, {@code "policy db.t"}, or {@code ""} for the statement itself. If the call fails at run
+ * time, the origin is used to redact the error message, because the message must not reveal the
+ * contents of the view or policy.
  *
  * @param isView true for a view, false for a policy
  * @param name the view, or the table that the policy protects

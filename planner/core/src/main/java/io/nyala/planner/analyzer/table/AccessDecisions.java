@@ -64,7 +64,7 @@ public final class AccessDecisions {
 
   /**
    * Copies an earlier decision for use by another query. The caller must have checked that the
-   * policies are unchanged. The result is not signed.
+   * security policies have not changed since the earlier decision. The result is not signed.
    */
   public static AccessDecision copyForQuery(AccessDecision earlierDecision, QueryConstants query) {
     return new AccessDecision(

@@ -26,11 +26,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Analyses the row filter and the column masks of one table against that table's columns. The
- * filter and the masks see the unmasked values. The user needs no privileges on the columns that
- * the filter and the masks read. If a filter or mask cannot be parsed or resolved, access to the
- * table is denied. The cause is only logged, because the user must never see the SQL text of a
- * policy.
+ * Analyses the row filter and the column masks of one table against that table's columns. Together,
+ * the filter and the masks are called the table's policy. They are evaluated on the unmasked
+ * values. The user needs no privileges on the columns that the filter and the masks read. If a
+ * filter or mask cannot be parsed or resolved, access to the table is denied. The cause is only
+ * logged, because the user must never see the SQL text of a policy.
  */
 final class PolicyExpressions {
   private static final Logger log = LoggerFactory.getLogger(PolicyExpressions.class);
@@ -130,8 +130,8 @@ final class PolicyExpressions {
     return HiveErrors.accessDenied(
         access.identity().user(),
         HiveErrors.missingPrivilegeText("SELECT", table.database() + "/" + table.table())
-            + ": the table's row filter or mask cannot be evaluated. Ask the administrator of the"
-            + " policies");
+            + ": the table's row filter or mask cannot be evaluated. Ask the policy administrator"
+            + " to check it");
   }
 
   /** Returns the subset of {@code columns} for which the policy has a mask. */

@@ -77,9 +77,9 @@ final class SampleAnalyzer {
    * total size from the number of sampled rows, and that size includes hidden rows and columns.
    * Sampling by size therefore requires access to the whole table.
    *
-   * <p>A statement is analysed in two passes, with the privilege check between them. The first pass
-   * only adds SELECT on every column to the required privileges. The second pass reads the table's
-   * size.
+   * <p>A statement is analysed in two passes, with the privilege check between them. In the first
+   * pass, this method only adds SELECT on every column to the required privileges. In the second
+   * pass, it reads the table's size.
    */
   private double percentForSampleSize(TableSnapshot table, Sample.ByteSize sample) {
     if (!analysisContext.accessTracker().isSecondPass()) {
@@ -176,9 +176,10 @@ final class SampleAnalyzer {
    * Returns the expressions of the sample's ON clause, or the table's bucket columns if there is no
    * ON.
    *
-   * <p>The bucket columns are returned with the table alias as qualifier. CREATE VIEW adds a
-   * qualifier to each unqualified column in the SQL text that it stores. That edit must not be
-   * attempted here, because the bucket columns do not appear in the SQL text.
+   * <p>The bucket columns are returned with the table alias as qualifier. The qualifier is needed
+   * for CREATE VIEW, which adds a qualifier to each unqualified column in the SQL text that it
+   * stores. That edit would be wrong here, because the bucket columns do not appear in the SQL
+   * text.
    */
   private static List<SqlExpression> bucketExpressions(
       TableSnapshot table, String alias, Sample.Bucket sample) {

@@ -98,10 +98,10 @@ public final class SecureScanBuilder {
   }
 
   /**
-   * Checks that the user may read the virtual columns in the output, such as INPUT__FILE__NAME.
-   * Virtual columns are refused if a row filter or mask applies to the user, because they could
-   * reveal hidden data. File names reveal partition and bucket values, and row offsets
-   * (BLOCK__OFFSET__INSIDE__FILE) reveal the lengths of rows.
+   * Checks that the user may read the virtual columns in the output, such as INPUT__FILE__NAME. If
+   * a row filter or mask applies to the user, reading virtual columns is denied, because these
+   * columns could reveal hidden data. File names reveal partition and bucket values, and row
+   * offsets (BLOCK__OFFSET__INSIDE__FILE) reveal the lengths of rows.
    *
    * <p>If the output includes row offsets, also checks that the file format provides them.
    */

@@ -221,7 +221,7 @@ public final class TableExpander {
           "A row filter or mask is not permitted to read the table "
               + table.name()
               + (editor.isEmpty()
-                  ? ", because the last editor of the policy is unknown. Save the policy again"
+                  ? ", because the last editor of the policy is unknown. Save the policy again, so that its editor is recorded"
                   : ", because the last editor of the policy, "
                       + editor
                       + ", may not read all rows and columns of that table. Grant "

@@ -34,10 +34,10 @@ import org.apache.calcite.rex.RexUtil;
  * references to Iceberg's metadata tables, such as {@code db.t.files}.
  *
  * <p>The current row filters and column masks also apply to an old version of the table. Filters
- * and masks refer to columns by their current names. They cannot protect a column that has since
- * been renamed or dropped. Reading a version with such a column therefore requires access to all
- * rows and columns of the table. Reading a metadata table requires the same access, because its
- * statistics cover all rows.
+ * and masks refer to columns by their current names. They therefore cannot protect a column of the
+ * old version that has since been renamed or dropped. Reading a version with such a column
+ * therefore requires access to all rows and columns of the table. Reading a metadata table requires
+ * the same access, because the statistics in a metadata table cover all rows.
  */
 final class TimeTravelAnalyzer {
   private final AnalysisContext analysisContext;
@@ -93,7 +93,7 @@ final class TimeTravelAnalyzer {
               chosen,
               isMetadataTable
                   ? "the metadata tables"
-                  : "a version with columns that were renamed or dropped since");
+                  : "a version with columns that were renamed or dropped later");
     }
     return chosen.table();
   }
@@ -109,7 +109,8 @@ final class TimeTravelAnalyzer {
       throw SemanticErrors.at(
           ErrorCode.SEMANTIC_ERROR,
           value.location(),
-          "FOR SYSTEM_VERSION AS OF needs the id of a snapshot, or the name of a branch or tag in quotes");
+          "FOR SYSTEM_VERSION AS OF needs the id of a snapshot, or the name of a branch or tag in"
+              + " quotes");
     }
   }
 
@@ -119,9 +120,8 @@ final class TimeTravelAnalyzer {
    */
   private TableVersion evaluateTime(SqlExpression value) {
     if (analysisContext.isViewDefinition()) {
-      // In a view, the expression would be evaluated for each query. The rows could then depend on
-      // the
-      // current time and on the time zone of the querying session.
+      // In a view, the expression would be evaluated again for each query. The view's rows could
+      // then depend on the current time and on the time zone of the querying session.
       throw SemanticErrors.notSupported(
           value.location(), "FOR SYSTEM_TIME AS OF in a view. Use FOR SYSTEM_VERSION AS OF");
     }

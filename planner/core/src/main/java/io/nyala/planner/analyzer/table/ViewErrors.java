@@ -52,8 +52,8 @@ public final class ViewErrors {
           ErrorCode.POLICY_UNAVAILABLE);
 
   /**
-   * An error in a nested view gets the SQL text of each enclosing view appended to its message. No
-   * more text is appended once the message has more than this many characters.
+   * An error in a nested view gets the SQL text of each enclosing view appended to its message. The
+   * appending stops once the message has more than this many characters.
    */
   private static final int MAX_MESSAGE_LENGTH = 10_000;
 
@@ -151,8 +151,8 @@ public final class ViewErrors {
   }
 
   /**
-   * Returns whether the user may read all tables and columns that the view reads. Only then may the
-   * user see a run-time error from inside the view, because the message could contain values from
+   * Returns whether the user may read all tables and columns that the view reads. Only such a user
+   * may see a run-time error from inside the view, because the message could contain values from
    * these columns. The tables of nested views are also checked. The result is false if any table
    * has a row filter or a mask for the user.
    */
@@ -169,7 +169,8 @@ public final class ViewErrors {
   }
 
   /**
-   * Checks the tables in the definition of one view, and recursively those of its nested views.
+   * Checks the tables in the definition of one view, and recursively the tables of its nested
+   * views.
    *
    * @param checkedViews the nested views that were already checked and can be skipped
    */
@@ -212,6 +213,10 @@ public final class ViewErrors {
     return policy.rowFilter().isEmpty() && policy.masks().isEmpty();
   }
 
+  /**
+   * Returns whether an error may show the view's SQL text: the user has SELECT on all tables that
+   * the text names, and may see all of their columns that the text names.
+   */
   private boolean maySeeDefinition(TableSnapshot view) {
     AccessControl policies = context.accessControl();
     AccessContext access = context.accessContext();

@@ -39,7 +39,9 @@ import org.apache.calcite.rex.RexNode;
  * access to an underlying column, access through the view is denied too.
  */
 final class ViewExpander {
-  /** Limit on the nesting of views. It also stops the expansion of a view that reads itself. */
+  /**
+   * Maximum nesting depth of views. The limit also stops the expansion of a view that reads itself.
+   */
   private static final int MAX_VIEW_DEPTH = 32;
 
   private final AnalysisContext analysisContext;
@@ -59,7 +61,8 @@ final class ViewExpander {
               + ". Check whether the view reads itself through other views");
     }
     AnalyzedQuery query = analyzeViewQuery(view);
-    // Includes partition columns, because a Hive view can have them (CREATE VIEW … PARTITIONED ON).
+    // The list includes partition columns, because a Hive view can have them (CREATE VIEW …
+    // PARTITIONED ON).
     List<Column> columns = view.allColumns();
     if (query.fields().size() != columns.size()) {
       throw SemanticErrors.withoutLocation(
@@ -78,7 +81,7 @@ final class ViewExpander {
       for (int i = 0; i < columns.size(); i++) {
         Set<SourceColumn> origins = new LinkedHashSet<>(lineage.get(i));
         // ColumnLineage finds only columns of tables, because nested views are already expanded in
-        // the tree. Columns of nested views can have tags too. They are added here, so that
+        // the tree. Columns of nested views can have tags too. Such columns are added here, so that
         // tag-based policies are also checked for them.
         query.fields().get(i).columnUses().stream()
             .filter(columnUse -> columnUse.tableUse().isView())
@@ -130,8 +133,8 @@ final class ViewExpander {
    * Applies the user's row filter and masks to the rows of a view. If a filter or mask applies, the
    * view is wrapped in a {@link SecureScan}, like a table. The optimizer then treats the view's
    * query separately from the statement. The optimizer pushes a condition into the view only if the
-   * condition reads no masked column. The condition must also be unable to reveal hidden rows, as
-   * it could by raising an error.
+   * condition reads no masked column and cannot reveal hidden rows. A condition could reveal a
+   * hidden row by raising an error for it.
    */
   private RelNode applyViewPolicy(
       TableSnapshot view, String tableReferenceKey, RelNode rows, List<Field> fields) {

@@ -141,7 +141,8 @@ final class AlterReader {
         case HiveParser.TOK_COMPACT_POOL ->
             pool = Optional.of(treeReader.stringValue(clause.child(0)));
         // WITH OVERWRITE TBLPROPERTIES is refused, because the user could set the property
-        // 'location' to any directory. Hive's compaction cleaner would then delete that directory.
+        // 'location' to any directory. Hive's cleaner, which removes obsolete files after a
+        // compaction, would then delete that directory.
         case HiveParser.TOK_TABLEPROPERTIES ->
             throw treeReader.notSupported(
                 clause,

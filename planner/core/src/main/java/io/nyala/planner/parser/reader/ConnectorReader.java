@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the statements about connectors, and CREATE REMOTE DATABASE. */
+/**
+ * Converts Hive's AST of the statements about connectors, and of CREATE REMOTE DATABASE, to
+ * statement records. A connector is a named connection to a relational database.
+ */
 final class ConnectorReader {
   private final TreeReader treeReader;
 
@@ -58,8 +61,8 @@ final class ConnectorReader {
     if (owner.getType() != HiveParser.TOK_USER) {
       throw treeReader.notSupported(
           owner,
-          "a role or group as the owner of a connector, because connections are opened with the"
-              + " privileges of one user. Use SET OWNER USER");
+          "a role or group as the owner of a connector, because a connector opens connections"
+              + " with the privileges of a single user. Use SET OWNER USER");
     }
     return new ConnectorStatement.SetConnectorOwner(
         treeReader.identifier(node.child(0)), owner.child(0).getText());

@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * Converts Hive's AST of table constraints to records. PRIMARY KEY, UNIQUE and FOREIGN KEY are only
- * metadata: as in Hive, they are not enforced and must be declared DISABLE. NOT NULL, DEFAULT and
- * CHECK are applied by INSERT, unless they are declared DISABLE.
+ * metadata: as in Hive, they are not enforced and must be declared with DISABLE. NOT NULL, DEFAULT
+ * and CHECK are applied by INSERT, unless they are declared with DISABLE.
  */
 final class ConstraintReader {
   private final TreeReader treeReader;

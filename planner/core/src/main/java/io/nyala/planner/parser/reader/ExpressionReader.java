@@ -90,8 +90,8 @@ final class ExpressionReader {
   }
 
   /**
-   * Reads an unqualified column name, or the keyword DEFAULT. A column name gets the identifier's
-   * own location instead of {@code location}, which can include enclosing parentheses.
+   * Reads an unqualified column name, or the keyword DEFAULT. A column name gets the location of
+   * the identifier itself, because the argument {@code location} can include enclosing parentheses.
    */
   private SqlExpression readUnqualifiedName(ASTNode node, Location location) {
     if (node.child(0).getType() == HiveParser.TOK_DEFAULT_VALUE) {
@@ -120,8 +120,8 @@ final class ExpressionReader {
   }
 
   /**
-   * Reads a chain of AND or OR. The tree is binary and left-deep. The method uses a loop instead of
-   * recursion, because a chain can have thousands of operands.
+   * Reads a chain of AND or OR. Hive's parser represents the chain as a left-deep binary tree. The
+   * method uses a loop instead of recursion, because a chain can have thousands of operands.
    */
   private SqlExpression readAndOr(ASTNode node, Location location) {
     int type = node.getType();
@@ -215,7 +215,10 @@ final class ExpressionReader {
     };
   }
 
-  /** Reads a left-deep chain of binary operators such as {@code a + b + c} in a loop. */
+  /**
+   * Reads a left-deep chain of binary operators, such as {@code a + b + c}. Uses a loop instead of
+   * recursion.
+   */
   private SqlExpression readOperatorChain(ASTNode node, String symbol, Location location) {
     int type = node.getType();
     Deque<ASTNode> operatorNodes = new ArrayDeque<>();
@@ -441,7 +444,8 @@ final class ExpressionReader {
       default ->
           throw treeReader.notSupported(
               node,
-              "this unit of INTERVAL. Use YEAR, MONTH, DAY, HOUR, MINUTE, SECOND, YEAR TO MONTH or DAY TO SECOND");
+              "this unit of INTERVAL. Use YEAR, MONTH, DAY, HOUR, MINUTE, SECOND, YEAR TO MONTH"
+                  + " or DAY TO SECOND");
     };
   }
 

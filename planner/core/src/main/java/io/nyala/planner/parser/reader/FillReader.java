@@ -69,7 +69,7 @@ final class FillReader {
     return StringEscapes.unescape(tokens.next());
   }
 
-  /** Returns the text of {@code table PARTITION (…)}. */
+  /** Reads one entry of the AFTER clause, {@code table PARTITION (…)}, and returns its text. */
   private String readPartitionOfAfterClause() {
     int start = tokens.position();
     do {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  *
  * @param keys the expressions of GROUP BY
  * @param keyOccurrencesInSets the expressions inside the GROUPING SETS clause, as written. A key is
- *     listed once for each set that contains it.
+ *     listed once for each grouping set that contains the key.
  */
 record GroupingSets(
     List<SqlExpression> keys, List<List<Integer>> sets, List<SqlExpression> keyOccurrencesInSets) {
@@ -82,7 +82,8 @@ record GroupingSets(
               ErrorCode.GROUPING_SET_KEY,
               "Line "
                   + tree.location(member)
-                  + " Grouping sets expression is not in GROUP BY key. Add the expression to the GROUP BY list");
+                  + " Grouping sets expression is not in GROUP BY key. Add the expression to the"
+                  + " GROUP BY list");
         }
         set.add(position);
         keyOccurrences.add(expressions.expression(member));

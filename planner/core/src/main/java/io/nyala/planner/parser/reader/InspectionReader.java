@@ -178,7 +178,9 @@ final class InspectionReader {
     return true;
   }
 
-  /** The database and the pattern in {@code [FROM database] [[LIKE] pattern]}. */
+  /**
+   * Holds the database and the name pattern of the clause {@code [FROM database] [[LIKE] pattern]}.
+   */
   private record DatabaseAndPattern(Optional<Identifier> database, Optional<String> pattern) {}
 
   private DatabaseAndPattern readDatabaseAndPattern(ASTNode node, int firstChildIndex) {

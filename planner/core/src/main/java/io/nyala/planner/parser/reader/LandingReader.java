@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Parses the statements LAND, SHOW LANDING, ALTER LANDING and DROP LANDING. A landing moves the new
- * records of a Kafka table into another table. Hive's grammar lacks these statements, and is used
- * only for the INSERT inside LAND.
+ * Parses the statements LAND, SHOW LANDING, ALTER LANDING and DROP LANDING. A landing is an
+ * incremental load of the new records of a Kafka table into another table. Hive's grammar lacks
+ * these statements, so it parses only the INSERT inside LAND.
  */
 final class LandingReader {
   private static final long DEFAULT_BATCH_SIZE = 1_000_000;

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rewrites {@code f(arg) WITHIN GROUP (ORDER BY x)} to aggregate functions that need no sorted
- * input. A percentile becomes {@code f(x, arg)}, or {@code -f(-x, arg)} for a descending order. The
- * rank functions (RANK, DENSE_RANK, PERCENT_RANK and CUME_DIST) are computed from a COUNT of the
- * rows whose {@code x} sorts before {@code arg}.
+ * Rewrites {@code f(arg) WITHIN GROUP (ORDER BY x)} into calls of aggregate functions that need no
+ * sorted input. A percentile becomes {@code f(x, arg)}, or {@code -f(-x, arg)} for a descending
+ * order. The rank functions (RANK, DENSE_RANK, PERCENT_RANK and CUME_DIST) are computed from a
+ * COUNT of the rows whose {@code x} sorts before {@code arg}.
  */
 final class OrderedSetAggregates {
   private final Location location;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks the hints of a SELECT. Hive's hints affect only the plan, never the result. Nyala accepts
- * them but ignores them, because its optimizer chooses the plan by cost. As in Hive, an unknown
+ * and ignores these hints, because its optimizer chooses the plan by cost. As in Hive, an unknown
  * hint is an error, so that misspelt hints are noticed.
  */
 final class QueryHints {

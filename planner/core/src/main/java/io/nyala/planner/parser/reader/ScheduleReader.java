@@ -78,7 +78,10 @@ final class ScheduleReader {
         .readStatement(parsed.tree().child(0));
   }
 
-  /** Returns the position of the scheduled statement; the text's length if there is none. */
+  /**
+   * Returns the position at which the scheduled statement begins, or the length of the text if the
+   * text contains no scheduled statement.
+   */
   private static int findScheduledStatement(String text) {
     SimpleTokenizer tokens = new SimpleTokenizer(text);
     boolean unusedMatch = skipScheduledQueryKeywords(tokens);
@@ -145,8 +148,9 @@ final class ScheduleReader {
     if (statement instanceof SessionStatement) {
       throw TreeReader.notSupported(
           Location.NONE,
-          "scheduling a statement about the session, such as SET or USE. Run it before you create"
-              + " the scheduled query, which keeps the current database and the settings");
+          "scheduling a statement about the session, such as SET or USE. Run that statement"
+              + " before you create the scheduled query. The scheduled query keeps the session's"
+              + " current database and settings");
     }
     return new ScheduledText(scheduledStatementText, statement);
   }

@@ -11,8 +11,8 @@ final class ScriptSplitter {
   private ScriptSplitter() {}
 
   /**
-   * Returns the statements of a script without their semicolons. The statements are otherwise
-   * unchanged.
+   * Returns the statements of a script, each without its closing semicolon. The statements are
+   * otherwise unchanged.
    */
   static List<String> split(String script) {
     List<String> statements = new ArrayList<>();

@@ -3,16 +3,16 @@ package io.nyala.planner.parser.reader;
 import java.util.Locale;
 
 /**
- * Reads the tokens of the clauses that precede a nested statement, as in {@code CREATE SCHEDULED
- * QUERY … AS statement}. A token is a word, a quoted string or name, or one other character. White
- * space and comments are skipped.
+ * Splits SQL text into tokens for the parts that are parsed without Hive's grammar, such as the
+ * clauses before the nested statement in {@code CREATE SCHEDULED QUERY … AS statement}. A token is
+ * a word, a quoted string or name, or one other character. White space and comments are skipped.
  */
 final class SimpleTokenizer {
   private final String text;
   private int tokenStart;
   private int tokenEnd;
 
-  /** Creates a reader whose current token is the first one of the text. */
+  /** Creates a tokenizer whose current token is the first one of the text. */
   SimpleTokenizer(String text) {
     this.text = text;
     advance();
@@ -40,7 +40,7 @@ final class SimpleTokenizer {
   }
 
   /**
-   * Moves past the current token if it is the expected one.
+   * Moves past the current token if it is the expected one, and returns whether it was.
    *
    * @param expected a keyword in lower case, or a punctuation mark
    */

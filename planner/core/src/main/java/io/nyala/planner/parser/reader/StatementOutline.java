@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Classifies a statement by its keywords, without parsing it. This takes one quick pass over the
- * text. The results are meaningless if the statement is not valid.
+ * Classifies a statement by its keywords, without parsing it. The classification takes one quick
+ * pass over the text. The results are meaningless if the statement is not valid.
  */
 public final class StatementOutline {
   /** Keywords with which a query can begin. An INSERT can also begin with WITH or FROM. */

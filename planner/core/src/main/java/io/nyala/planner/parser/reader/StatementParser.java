@@ -71,8 +71,8 @@ public final class StatementParser {
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
   /**
-   * Matches {@code ALTER TABLE t EXECUTE REWRITE_MANIFESTS}, a statement for Iceberg tables. The
-   * grammar of Hive 4.0 lacks this statement.
+   * Matches the Iceberg statement {@code ALTER TABLE t EXECUTE REWRITE_MANIFESTS}. The grammar of
+   * Hive 4.0 lacks this statement.
    */
   private static final Pattern REWRITE_MANIFESTS =
       Pattern.compile(
@@ -157,7 +157,7 @@ public final class StatementParser {
         throw new NyalaException(
             ErrorCode.NOT_SUPPORTED,
             "Not supported: names in double quotes in the definition of a view, because sessions"
-                + " with other settings read them as strings. Write the names in backquotes");
+                + " with other settings would read them as strings. Write the names in backquotes");
       }
       // A view's definition must mean the same in every session that reads the view. If this
       // session has changed the default sort order of NULLs, the definition is therefore parsed
@@ -172,6 +172,7 @@ public final class StatementParser {
     }
   }
 
+  /** Returns whether a statement defines a view, whose query is stored as text. */
   private static boolean storesQueryText(Statement statement) {
     return statement instanceof CreateView
         || statement instanceof AlterViewAs
@@ -205,7 +206,7 @@ public final class StatementParser {
     if (DFS_COMMAND.matcher(text).matches()) {
       throw TreeReader.notSupported(
           Location.NONE,
-          "DFS, because the server runs no commands. Run hdfs dfs in a shell instead");
+          "DFS, because the server does not run shell commands. Run hdfs dfs in a shell instead");
     }
     Matcher explain = EXPLAIN_WITH_NYALA_OPTION.matcher(originalText);
     if (explain.matches()) {
@@ -329,7 +330,8 @@ public final class StatementParser {
   private static NyalaException nestedTooDeeplyError(StackOverflowError e) {
     return new NyalaException(
         ErrorCode.STATEMENT_TOO_LARGE,
-        "The statement is nested too deep. Simplify it, for example with an IN list instead of nested OR conditions",
+        "The statement is nested too deep. Simplify it, for example with an IN list instead of"
+            + " nested OR conditions",
         e);
   }
 }

@@ -205,7 +205,8 @@ final class StatementReader {
     if (clauses.stream().anyMatch(clause -> clause.getType() == HiveParser.KW_LOCAL)) {
       throw treeReader.notSupported(
           insert,
-          "INSERT OVERWRITE LOCAL DIRECTORY, because the server writes no local files. Use a"
+          "INSERT OVERWRITE LOCAL DIRECTORY, because the server does not write to its local file"
+              + " system. Use a"
               + " directory in HDFS");
     }
     return new Statement.InsertDirectory(
@@ -324,7 +325,8 @@ final class StatementReader {
     }
     throw TreeReader.notSupported(
         Location.NONE,
-        "EXPLAIN of this statement. EXPLAIN supports queries, INSERT, UPDATE, DELETE, MERGE, LOAD DATA"
+        "EXPLAIN of this statement. EXPLAIN supports queries, INSERT, UPDATE, DELETE, MERGE, LOAD"
+            + " DATA"
             + " and CREATE TABLE AS");
   }
 }

@@ -43,7 +43,10 @@ final class TableDefinitionReader {
 
   private boolean isIceberg;
 
-  /** The external system in STORED BY KAFKA or STORED BY JDBC; empty for other tables. */
+  /**
+   * The kind of external system that is named in STORED BY KAFKA or STORED BY JDBC; empty for other
+   * tables.
+   */
   private Optional<RemoteKind> remoteKind = Optional.empty();
 
   private List<PartitionTransform> partitionTransforms = List.of();
@@ -104,7 +107,8 @@ final class TableDefinitionReader {
           node,
           "STORED BY "
               + remoteKind.get()
-              + " with LIKE or AS SELECT. Use CREATE TABLE with a list of columns, and then INSERT");
+              + " with LIKE or AS SELECT. Use CREATE TABLE with a list of columns, and then"
+              + " INSERT");
     }
     if (!isIceberg && !partitionTransforms.isEmpty()) {
       throw treeReader.notSupported(node, "PARTITIONED BY SPEC without STORED BY ICEBERG");

@@ -8,7 +8,7 @@ import io.nyala.planner.parser.TableExportStatement;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads EXPORT TABLE and IMPORT. */
+/** Converts Hive's AST of EXPORT TABLE and IMPORT to statement records. */
 final class TableExportReader {
   private final TreeReader treeReader;
   private final DefinitionReader definitionReader;
@@ -22,7 +22,7 @@ final class TableExportReader {
     if (node.getChildCount() > 2) {
       throw treeReader.notSupported(
           node,
-          "EXPORT … FOR REPLICATION, because Nyala takes no part in Hive's replication. Leave out"
+          "EXPORT … FOR REPLICATION, because Nyala does not support Hive's replication. Leave out"
               + " the FOR clause");
     }
     ASTNode table = node.child(0);

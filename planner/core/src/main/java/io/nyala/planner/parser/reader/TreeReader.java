@@ -20,8 +20,8 @@ import java.util.Optional;
 
 /**
  * Extracts locations, names and strings from the nodes of Hive's AST, and creates the errors for
- * unsupported constructs. The other classes of this package use it to convert the AST to Nyala's
- * statement records.
+ * unsupported constructs. The other classes of this package use this class to convert the AST to
+ * Nyala's statement records.
  */
 final class TreeReader {
   private static final String BRANCH_PREFIX = "branch_";
@@ -129,8 +129,8 @@ final class TreeReader {
   }
 
   /**
-   * Reads the database and the table of a table name (TOK_TABNAME). Ignores the suffix, an optional
-   * third part that names a branch, tag or metadata table of an Iceberg table.
+   * Reads the database and the table of a table name (TOK_TABNAME). Ignores the optional third part
+   * of the name, which selects a branch, tag or metadata table of an Iceberg table.
    */
   QualifiedName tableNameWithoutSuffix(ASTNode node) {
     if (node.getChildCount() < 3) {
@@ -163,7 +163,8 @@ final class TreeReader {
     if (branch.isEmpty() && node.getChildCount() == 3) {
       throw notSupported(
           node,
-          "writing to a tag or metadata table. To write to a branch, use database.table.branch_<name>");
+          "writing to a tag or metadata table. To write to a branch, use"
+              + " database.table.branch_<name>");
     }
     return branch;
   }

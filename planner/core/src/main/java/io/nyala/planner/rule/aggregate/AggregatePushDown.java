@@ -48,9 +48,9 @@ import org.apache.calcite.util.ImmutableBitSet;
  *                                               b
  * </pre>
  *
- * <p>The new aggregate below the join is the partial aggregate. All rows in one of its groups match
- * the same rows of the other side. The join therefore repeats the group's partial result as often
- * as it would have repeated each row of the group.
+ * <p>The new aggregate below the join is the partial aggregate. All rows in one group of the
+ * partial aggregate match the same rows of the other side. The join therefore repeats the group's
+ * partial result as often as it would have repeated each row of the group.
  *
  * <p>A partial decimal sum is NULL both after an overflow and for a group without values. Only an
  * overflow must make the total NULL, so an additional COUNT tells the two cases apart; see {@link
@@ -249,9 +249,9 @@ public final class AggregatePushDown {
     }
 
     /**
-     * Returns the side's fields that the partial aggregate must keep as additional group keys.
-     * These are the fields that are read by the join condition, or by a group key that reads both
-     * sides of the join.
+     * Returns the side's fields that the partial aggregate must keep as additional group keys. A
+     * field must be kept if the join condition reads it, or if it is part of a group key that
+     * refers to both sides of the join.
      */
     private List<Integer> fieldsNeededAsExtraKeys() {
       ImmutableBitSet.Builder needed =
@@ -385,8 +385,8 @@ public final class AggregatePushDown {
     }
 
     /**
-     * Converts the merged results to the types of the original aggregate. This is needed because
-     * each SUM widens a decimal type, and the rewritten tree applies SUM twice.
+     * Converts the merged results to the types of the original aggregate. The conversion is needed
+     * because each SUM widens a decimal type, and the rewritten tree applies SUM twice.
      */
     private RelNode castToOriginalTypes(RelNode merged) {
       HiveRexBuilder builder = RelClusters.rexBuilder(merged.getCluster());

@@ -174,9 +174,10 @@ public final class AggregateRewrite {
   }
 
   /**
-   * Removes DISTINCT from the calls if all calls are DISTINCT over the same arguments. A new
-   * aggregate below the original one removes the duplicates by grouping on the group keys and these
-   * arguments. Any other aggregate with DISTINCT is not changed and is computed in a single phase.
+   * Removes DISTINCT from the aggregate calls if all of them are DISTINCT and have the same
+   * arguments. A new aggregate below the original one removes the duplicates by grouping on the
+   * group keys and these arguments. Any other aggregate with DISTINCT is not changed and is
+   * computed in a single phase.
    */
   private static RelNode rewriteDistinct(RelNode rel) {
     if (!(rel instanceof Aggregate aggregate) || aggregate.getAggCallList().isEmpty()) {

@@ -48,9 +48,9 @@ import org.apache.calcite.sql.type.SqlTypeFamily;
  * subquery aggregates its whole table even for a few outer rows.
  *
  * <p>With the rule, the other side of the join (x above) is computed twice. The rule therefore
- * applies only if statistics are known, few groups remain, and the saving exceeds the cost of the
- * other side. The result of the join does not change: groups that are dropped match no row, and the
- * other groups keep all their rows.
+ * applies only if statistics are known, few groups remain, and the saving exceeds the cost of
+ * computing the other side again. The result of the join does not change: groups that are dropped
+ * match no row, and the other groups keep all their rows.
  */
 public final class GroupReduction {
 

@@ -10,8 +10,8 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * Adds up partial sums of decimals. Each partial sum covers a subset of the rows, called a part. A
- * partial sum can be NULL for two reasons:
+ * Builds the expressions that add up partial sums of decimals. Each partial sum covers a subset of
+ * the rows, called a part. A partial sum can be NULL for two reasons:
  *
  * <ul>
  *   <li>The sum has overflowed, because it has more than 38 digits. The total must then be NULL
@@ -19,7 +19,8 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  *   <li>The part has only NULL values. The partial sum must then be ignored.
  * </ul>
  *
- * <p>The number of non-NULL values in the part distinguishes the two cases.
+ * <p>The number of non-NULL values in the part is above 0 only in the first case, so it
+ * distinguishes the two cases.
  *
  * <pre>
  *   SUM(x)  →  CASE WHEN MAX(CASE WHEN s IS NULL THEN c END) &gt; 0 THEN NULL ELSE SUM(s) END

@@ -1,5 +1,5 @@
 /**
- * Rewrites of GROUP BY and aggregate functions. {@link
+ * Contains the optimizer rules that rewrite GROUP BY and aggregate functions. {@link
  * io.nyala.planner.rule.aggregate.AggregateRewrite} prepares aggregates for two-phase execution
  * (partial aggregation, then a merge). {@link io.nyala.planner.rule.aggregate.AggregatePushDown}
  * and {@link io.nyala.planner.rule.aggregate.GroupReduction} make the input of an aggregate or a

@@ -47,6 +47,7 @@ final class InnermostUserCalls extends RexShuttle {
    */
   private int nextOccurrence;
 
+  /** A call of a user-defined function, with the conditions under which its result is needed. */
   record InnermostCall(RexCall call, List<RexNode> conditions) {}
 
   InnermostUserCalls(RexBuilder builder) {

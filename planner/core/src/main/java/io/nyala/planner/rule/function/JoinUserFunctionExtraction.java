@@ -96,7 +96,9 @@ final class JoinUserFunctionExtraction {
     return !ReferencedFields.of(call).areAllBelow(leftFieldCount);
   }
 
-  /** Drops the columns that were appended to each side. */
+  /**
+   * Drops the columns with arguments and call results that were appended to each input of the join.
+   */
   private RelNode dropAppendedFields(RelNode joined, int newLeftCount) {
     List<RexNode> fields = new ArrayList<>();
     int count = join.getRowType().getFieldCount();

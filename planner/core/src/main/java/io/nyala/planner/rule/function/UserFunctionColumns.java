@@ -126,9 +126,9 @@ final class UserFunctionColumns {
   }
 
   /**
-   * Returns whether the call invokes a user-defined function without aggregating rows. The result
-   * is also true for the special call that computes an aggregate function's result for an empty
-   * input.
+   * Returns whether the call invokes a user-defined function without aggregating rows. The call
+   * that computes the result of a user-defined aggregate function for an empty input aggregates no
+   * rows, so it also counts.
    */
   static boolean isNonAggregateUserFunction(RexCall call) {
     return call.getOperator() instanceof UserSqlFunction && !UserSqlFunction.isAggregate(call);

@@ -117,8 +117,9 @@ public final class UserFunctionExtraction {
     if (!twoSidedConjuncts.isEmpty() && join.getJoinType() != JoinRelType.INNER) {
       throw new NyalaException(
           ErrorCode.NOT_SUPPORTED,
-          "Cannot call a user-defined function with columns from both sides of an outer join or"
-              + " of an IN or EXISTS condition. Rewrite the condition so that each call uses"
+          "Cannot call a user-defined function with columns from both sides of an outer join, or"
+              + " from both sides of an IN or EXISTS condition. Rewrite the condition so that"
+              + " each call uses"
               + " columns of only one side");
     }
     RelNode joined = new JoinUserFunctionExtraction(join).buildJoin(oneSidedConjuncts);

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the inputs of a multi-way inner join and the conditions between them. The inputs are also
  * called leaves. Columns that are connected by equalities are grouped into equivalence classes. All
- * remaining conditions are kept in a list, the "other conjuncts". A set of inputs is a bit mask in
- * which bit i stands for input i. The estimated row count for joining a set of inputs does not
- * depend on the join order.
+ * remaining conditions are kept in a list and are called the "other conjuncts". A set of inputs is
+ * a bit mask in which bit i stands for input i. The estimated row count for joining a set of inputs
+ * does not depend on the join order.
  */
 final class JoinGraph {
   /** The maximum number of inputs that fit into a bit mask. */
@@ -51,8 +51,8 @@ final class JoinGraph {
   private final List<DistinctCount[]> distinctCountsByClass = new ArrayList<>();
 
   /**
-   * For each pair of inputs, the factor that corrects the row estimate if the two are joined by
-   * several keys; see {@link #multiKeyCorrection(long)}. Null until first needed.
+   * For each pair of inputs, the factor that corrects the row estimate if the two inputs are joined
+   * by several keys; see {@link #multiKeyCorrection(long)}. Null until first needed.
    */
   private double @Nullable [][] multiKeyCorrections;
 

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for the cheapest binary tree over the inputs of a join graph. If the number of inputs is
- * within a limit, the search uses dynamic programming over all subsets. Above the limit, it
- * greedily joins the pair with the smallest result. Inputs that no join condition connects are
- * cross-joined. The exhaustive search also considers cross joins that could be avoided, because
- * they can pay off. In a star schema, for example, a small cross join of two dimension tables can
- * save a pass over the fact table.
+ * within a limit, the search uses dynamic programming over all subsets. Above the limit, the search
+ * repeatedly joins the pair of subtrees with the smallest result (greedy search). Inputs that no
+ * join condition connects are cross-joined. The exhaustive search also considers cross joins that
+ * could be avoided, because such joins can make the whole tree cheaper. In a star schema, for
+ * example, a small cross join of two dimension tables can save a pass over the fact table.
  */
 final class JoinOrderSearch {
   /**

@@ -21,7 +21,7 @@ import org.apache.calcite.rex.RexUtil;
  * Orders inner joins by cost. A tree of inner joins, with the filters and projections between them,
  * is flattened to inputs and conjuncts. {@link JoinOrderSearch} then chooses a new tree over the
  * inputs. An outer, semi or anti join is not flattened and counts as a single input. The joins
- * below it are ordered separately.
+ * below such a join are ordered separately.
  *
  * <p>GROUPING SETS are planned as a cross join with a VALUES list that has one row per set. That
  * join is not reordered, because it multiplies the rows and should therefore run last.
@@ -67,8 +67,8 @@ public final class JoinReorder {
   }
 
   /**
-   * A flattened tree of joins. Its conjuncts and outputs refer to the concatenated fields of the
-   * inputs.
+   * A flattened tree of joins. The conjuncts and the output expressions refer to the concatenated
+   * fields of the inputs.
    */
   private static final class FlatJoin {
     private final List<RelNode> leaves = new ArrayList<>();

@@ -100,7 +100,8 @@ final class JoinTreeBuilder {
   }
 
   /**
-   * Returns one input of the join (a leaf), filtered by the conjuncts that read only this input.
+   * Builds the subtree for one input of the join (a leaf), filtered by the conjuncts that read only
+   * this input.
    */
   private Subtree buildLeaf(int leaf) {
     RelNode rel = leaves.get(leaf);

@@ -106,7 +106,7 @@ public final class SemiJoinPushDown {
 
   /**
    * Adjusts the field references of the semi join's condition to a narrower left input. The new
-   * left input consists of {@code newLeftCount} fields of the old one, starting at {@code
+   * left input consists of {@code newLeftCount} fields of the old left input, starting at {@code
    * firstField}.
    */
   private static List<RexNode> remapCondition(

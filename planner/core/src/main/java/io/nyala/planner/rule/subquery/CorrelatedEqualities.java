@@ -44,8 +44,8 @@ final class CorrelatedEqualities {
   }
 
   /**
-   * An equality between a column of the subquery and a value of the outer query. It uses IS NOT
-   * DISTINCT FROM if {@code nullSafe} is true, and = otherwise.
+   * An equality between a column of the subquery and a value of the outer query. The operator is IS
+   * NOT DISTINCT FROM if {@code nullSafe} is true, and {@code =} otherwise.
    */
   private record Equality(RexNode outerValue, RexInputRef column, boolean nullSafe) {}
 

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a scalar subquery to a join if the subquery is an aggregate without GROUP BY. A
- * correlated subquery is grouped by the columns that it compares with the outer query, and is then
- * left-joined. An uncorrelated subquery is cross-joined. {@link SubqueryToJoin} shows an example.
+ * correlated subquery is grouped by the columns that it compares with the outer query, and the
+ * outer query is then left-joined with these groups. An uncorrelated subquery is cross-joined with
+ * the outer query. {@link SubqueryToJoin} shows an example.
  */
 final class ScalarAggregateSubquery {
   private static final Set<String> AGGREGATES_NULL_ON_EMPTY_INPUT =

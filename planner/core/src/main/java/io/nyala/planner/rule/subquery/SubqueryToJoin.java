@@ -182,7 +182,7 @@ public final class SubqueryToJoin {
    * The body of a subquery after its references to the outer row have been removed.
    *
    * @param correlatedConjuncts the conjuncts that were removed from the body because they refer to
-   *     the outer row. They can also read the fields of {@code rel}.
+   *     the outer row. These conjuncts can also read the fields of {@code rel}.
    * @param outputs for IN, the subquery's SELECT list as expressions on the fields of {@code rel};
    *     otherwise empty
    */
@@ -222,7 +222,10 @@ public final class SubqueryToJoin {
         .map(b -> new DecorrelatedBody(b.rel(), b.correlatedConjuncts(), project.getProjects()));
   }
 
-  /** Removes the correlated conjuncts from a filter at the top of the body. */
+  /**
+   * Splits the correlated conjuncts off the filter at the top of a subquery's body. Returns empty
+   * if the body has references to the outer row that cannot be split off.
+   */
   static Optional<DecorrelatedBody> splitCorrelatedConjuncts(
       RelNode body, Set<CorrelationId> variables) {
     if (!isCorrelated(body, variables)) {

@@ -12,8 +12,8 @@ import io.nyala.planner.grammar.hive.antlr.TokenRewriteStream;
  */
 public record GrammarLimits(int maxCharacters, int maxTokens, int maxNesting) {
   /**
-   * The default limits. They allow generated queries with 100,000 literals and still use only a
-   * small part of a coordinator's resources.
+   * The default limits. They allow generated queries with 100,000 literals. A query of that size
+   * still uses only a small part of a coordinator's resources.
    */
   public static final GrammarLimits DEFAULT = new GrammarLimits(4 << 20, 1_000_000, 1_000);
 

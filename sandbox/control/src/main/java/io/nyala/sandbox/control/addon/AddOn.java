@@ -8,7 +8,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An optional set of jars, each pinned to a version and a checksum. */
+/**
+ * An optional set of jars that is not part of the distribution, such as the connector for S3. Each
+ * jar is pinned to a version and a checksum.
+ */
 public record AddOn(String name, String description, List<Jar> jars) {
   public AddOn {
     jars = List.copyOf(jars);

@@ -18,9 +18,10 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The directory with the installed add-ons, one subdirectory for each. Coordinators, executors and
- * the sandbox's metastore add all jars in this directory to the end of their class path at startup.
- * An add-on is installed completely or not at all.
+ * The directory with the installed add-ons, one subdirectory for each. An add-on is an optional set
+ * of jars, such as the connector for S3. Coordinators, executors and the sandbox's metastore add
+ * all jars in this directory to the end of their class path at startup. An add-on is installed
+ * completely or not at all.
  */
 public final class AddOnDirectory {
   /**
@@ -111,7 +112,8 @@ public final class AddOnDirectory {
                     + jar.sha256()
                     + ", so "
                     + addOn.name()
-                    + " was not installed. Delete that jar from the source, or choose another source with --from");
+                    + " was not installed. Delete that jar from the source, or choose another"
+                    + " source with --from");
           }
         }
       }

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A place from which the jars of add-ons are fetched. No source is trusted; callers verify each
- * jar.
+ * A place from which the jars of add-ons (optional extensions of Nyala) are fetched. No source is
+ * trusted; callers verify each jar.
  */
 public interface AddOnSource extends Closeable {
   /** Returns the name of the source for messages. */

@@ -21,7 +21,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Installs, lists and removes add-ons. */
+/**
+ * Installs, lists and removes add-ons, which are optional sets of jars such as the connector for
+ * S3.
+ */
 @Command(
     name = "add",
     mixinStandardHelpOptions = true,
@@ -59,7 +62,8 @@ final class AddCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "<directory>",
       description =
-          "Directory in which add-ons are installed. The default is the directory from which servers"
+          "Directory in which add-ons are installed. The default is the directory from which"
+              + " servers"
               + " load add-ons: the value of "
               + AddOnDirectory.DIRECTORY_ENVIRONMENT_VARIABLE
               + " if it is set, otherwise the subdirectory 'add-ons' of the distribution.")

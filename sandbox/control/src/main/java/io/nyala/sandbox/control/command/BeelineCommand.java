@@ -24,10 +24,10 @@ import picocli.CommandLine.Unmatched;
 
 /**
  * Prints what the shell script {@code bin/nyala} needs to start Beeline. The first line of the
- * output is the path of a new Kerberos ticket cache for the sandbox. That line is empty if Beeline
- * uses the user's own ticket from kinit. The other lines are the arguments of the JVM, in the
- * syntax of an argument file. This class leaves starting Beeline to the script, so that Beeline has
- * control of the terminal.
+ * output is the path of a new Kerberos ticket cache for the sandbox, Nyala's local test cluster.
+ * That line is empty if Beeline uses the user's own ticket from kinit. The other lines are the
+ * arguments of the JVM, in the syntax of an argument file. This class leaves starting Beeline to
+ * the script, so that Beeline has control of the terminal.
  */
 @Command(
     name = "beeline",

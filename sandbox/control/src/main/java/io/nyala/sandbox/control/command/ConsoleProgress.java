@@ -4,7 +4,7 @@ import io.nyala.sandbox.control.StartupProgress;
 import java.io.PrintStream;
 import java.time.Duration;
 
-/** Prints one line per step with its name and duration. */
+/** Prints the name and the duration of each completed startup step on one line. */
 final class ConsoleProgress implements StartupProgress {
   private final PrintStream out;
 

@@ -5,7 +5,10 @@ import io.nyala.sandbox.control.SandboxOptions;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
-/** The option {@code --coordinators} of the commands that start a sandbox. */
+/**
+ * The option {@code --coordinators} of the commands that start a sandbox (Nyala's local test
+ * cluster).
+ */
 final class CoordinatorCountOption {
   @Option(
       names = "--coordinators",

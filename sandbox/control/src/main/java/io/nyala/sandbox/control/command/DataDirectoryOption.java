@@ -8,13 +8,14 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command-line option that selects a sandbox. */
+/** The command-line option that selects a sandbox (Nyala's local test cluster) by its directory. */
 final class DataDirectoryOption {
   @Option(
       names = "--data-dir",
       paramLabel = "<directory>",
       description =
-          "Directory with all files of the sandbox (default: $NYALA_DATA_DIR, or ~/.nyala/sandbox).")
+          "Directory with all files of the sandbox (default: $NYALA_DATA_DIR, or"
+              + " ~/.nyala/sandbox).")
   private @Nullable Path directory;
 
   Sandbox sandbox() {

@@ -31,7 +31,8 @@ import picocli.CommandLine.Spec;
     },
     description = {
       "Stops a coordinator or an executor on this host without losing queries. The process takes no"
-          + " new work, finishes or hands over what it has, and exits with status 0.",
+          + " new work, finishes its current work or hands it over to another process, and exits"
+          + " with status 0.",
       "Run the command as the account of the process or as root; it needs no Kerberos ticket. A"
           + " drain cannot be undone, and continues if you press Ctrl-C."
     },
@@ -41,7 +42,7 @@ import picocli.CommandLine.Spec;
       "1:The drain was refused or failed.",
       "2:The command line is wrong.",
       "3:The time limit was reached. The remaining work is cancelled.",
-      "4:No process is running that can be drained."
+      "4:There is no running process to drain."
     })
 final class DrainCommand implements Callable<Integer> {
   private static final int EXIT_TIMED_OUT = 3;
@@ -74,8 +75,8 @@ final class DrainCommand implements Callable<Integer> {
   @Option(
       names = "--no-exit",
       description =
-          "Leave the drained process running until it gets SIGTERM, as a preStop hook of"
-              + " Kubernetes needs.")
+          "Leave the drained process running until it gets SIGTERM, for use in a preStop hook of"
+              + " Kubernetes.")
   private boolean staysRunning;
 
   @Override
@@ -117,8 +118,8 @@ final class DrainCommand implements Callable<Integer> {
           .println(
               "nyala: No coordinator or executor accepts a drain in the work directory "
                   + workDirectory
-                  + ". The process is not running on this host, is still starting, or has a"
-                  + " version without this command.");
+                  + ". The process is not running on this host, is still starting, or is of a"
+                  + " version that does not support this command.");
       return EXIT_NOT_RUNNING;
     }
     try (DrainClient client = connection.get()) {

@@ -84,7 +84,7 @@ final class HdfsCommand implements Callable<Integer> {
   @Parameters(
       index = "1..*",
       paramLabel = "<argument>",
-      description = "Passed to the tool. The argument -help lists what the tool accepts.")
+      description = "Arguments for the tool. The argument -help lists what the tool accepts.")
   private List<String> toolArguments = new ArrayList<>();
 
   @Override

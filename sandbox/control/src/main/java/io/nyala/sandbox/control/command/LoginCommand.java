@@ -10,9 +10,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Gets a new Kerberos ticket for {@code nyala import} and {@code nyala export}. Those commands
- * cannot log in themselves, because the sandbox's login code is not on their class path. Prints the
- * path of the ticket cache, the path of krb5.conf, and the JDBC URL, each on its own line.
+ * Gets a new Kerberos ticket from the sandbox (Nyala's local test cluster) for {@code nyala import}
+ * and {@code nyala export}. Those commands cannot log in themselves, because the sandbox's login
+ * code is not on their class path. Prints the path of the ticket cache, the path of krb5.conf, and
+ * the JDBC URL, each on its own line.
  */
 @Command(name = "login", hidden = true)
 final class LoginCommand implements Callable<Integer> {

@@ -57,13 +57,16 @@ final class SandboxCommand implements Runnable {
         split = ",",
         paramLabel = "<name>",
         description =
-            "Start only the given services. Choose from hdfs, metastore, policy-admin, coordinator, coordinator2, executor1, executor2, kafka, database."
-                + " By default, kafka and database start only if this sandbox has started them before.")
+            "Start only the given services. Choose from hdfs, metastore, policy-admin,"
+                + " coordinator, coordinator2, executor1, executor2, kafka, database."
+                + " By default, kafka and database start only if this sandbox has started them"
+                + " before.")
     private @Nullable List<String> services;
 
     @Option(
         names = "--namenode-processes",
-        description = "Run each NameNode in its own process, so that one can be killed alone.")
+        description =
+            "Run each NameNode in its own process, so that each NameNode can be killed separately.")
     private boolean separateNameNodeProcesses;
 
     @Option(
@@ -130,7 +133,8 @@ final class SandboxCommand implements Runnable {
       name = "status",
       mixinStandardHelpOptions = true,
       description =
-          "Shows processes, endpoints, principals, keytabs and URLs. The exit status is 3 if no process runs.")
+          "Shows processes, endpoints, principals, keytabs and URLs. The exit status is 3 if no"
+              + " process runs.")
   static final class Status implements Callable<Integer> {
     @Mixin private DataDirectoryOption dataDirectoryOption;
 

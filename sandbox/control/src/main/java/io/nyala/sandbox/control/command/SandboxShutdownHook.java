@@ -4,8 +4,9 @@ import io.nyala.sandbox.control.Sandbox;
 import java.io.IOException;
 
 /**
- * Shuts down all processes of the sandbox cleanly when the user presses Ctrl-C. The hook is active
- * while a {@code nyala} command is starting the sandbox or is waiting for the sandbox to stop.
+ * Shuts down all processes of the sandbox (Nyala's local test cluster) cleanly when the user
+ * presses Ctrl-C. The hook is active while a {@code nyala} command is starting the sandbox or is
+ * waiting for the sandbox to stop.
  */
 final class SandboxShutdownHook {
   private SandboxShutdownHook() {}

@@ -4,7 +4,7 @@ import io.nyala.sandbox.control.SandboxStatus;
 import java.io.PrintStream;
 import java.util.Map;
 
-/** Prints the status of a sandbox as text for users. */
+/** Prints the status of a sandbox (Nyala's local test cluster) as text for users. */
 final class StatusPage {
   private StatusPage() {}
 

@@ -32,8 +32,9 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
- * Requests a login link from a coordinator, with a Kerberos ticket. The link goes to the standard
- * output, and its explanation to the standard error.
+ * Authenticates to a coordinator with a Kerberos ticket, and requests a one-time link that logs a
+ * browser in to the web interface. Prints the link to standard output, and an explanation to
+ * standard error.
  */
 @Command(
     name = "web",
@@ -137,7 +138,7 @@ final class WebCommand implements Callable<Integer> {
     if (response.statusCode() != 200) {
       throw new IOException(
           coordinator
-              + " gave no login link. It answered with status "
+              + " did not return a login link. It answered with status "
               + response.statusCode()
               + ": "
               + response.body().lines().findFirst().orElse(""));

@@ -24,8 +24,9 @@ import org.ietf.jgss.GSSName;
 import org.ietf.jgss.Oid;
 
 /**
- * A user of the sandbox who is logged in with a keytab. An action that is passed to {@link #run}
- * runs as this user. Uses only classes of the JDK. Thread-safe after the login.
+ * A user of the sandbox (Nyala's local test cluster) who is logged in with a keytab. An action that
+ * is passed to {@link #run} runs as this user. Uses only classes of the JDK. Thread-safe after the
+ * login.
  */
 public final class KerberosUser {
   private static final String SPNEGO_OID = "1.3.6.1.5.5.2";

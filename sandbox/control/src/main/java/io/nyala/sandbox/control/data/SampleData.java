@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Loads sample policies and data into a running sandbox. This class sends the policies to the REST
- * interface of the policy admin (the server that stores access policies), logged in as the
- * administrator. Logged in as the ETL account, it then uploads the files to HDFS and creates the
- * tables through Nyala's JDBC driver. Nothing is loaded if the data is already present at the same
- * TPC-H scale factor.
+ * Loads sample policies and data into a running sandbox, Nyala's local test cluster. This class
+ * sends the policies to the REST interface of the policy admin (the server that stores access
+ * policies), logged in as the administrator. Logged in as the ETL account, it then uploads the
+ * files to HDFS and creates the tables through Nyala's JDBC driver. Nothing is loaded if the data
+ * is already present at the same TPC-H scale factor.
  */
 public final class SampleData {
   static final List<String> POLICY_NAMES =
@@ -112,8 +112,8 @@ public final class SampleData {
   }
 
   /**
-   * Writes the password of the sandbox's database into a credential store in HDFS, with the
-   * database's name as its alias. Returns the URL of the store.
+   * Writes the password of the sandbox's database into a credential store in HDFS, under the name
+   * of the database as the alias. Returns the URL of the store.
    */
   public String storeDatabasePassword() throws IOException, InterruptedException {
     return new SampleFiles(sandbox)

@@ -35,7 +35,10 @@ import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.alias.CredentialProvider;
 import org.apache.hadoop.security.alias.CredentialProviderFactory;
 
-/** Writes the sample CSV files and the generated TPC-H files to HDFS as the ETL account. */
+/**
+ * Writes the sample CSV files and the generated TPC-H files to the HDFS of a sandbox (Nyala's local
+ * test cluster), logged in as the ETL account.
+ */
 final class SampleFiles {
   private static final Map<String, String> HDFS_DIRECTORY_BY_CSV_FILE =
       Map.of(

@@ -16,7 +16,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 
 /**
  * Changes access policies through the REST interface of the policy admin, the server that stores
- * them. Requests are sent as one of the sandbox's users.
+ * them. Requests are sent as one of the users of the sandbox, Nyala's local test cluster.
  */
 public final class SandboxPolicies {
   /** The name of the Ranger service whose policies Nyala enforces by default. */

@@ -23,7 +23,7 @@ record SqlScript(String title, List<String> statements) {
     try (InputStream in = SqlScript.class.getResourceAsStream(resource)) {
       if (in == null) {
         throw new IOException(
-            "Script " + resource + " is missing in the jar file. Build Nyala again");
+            "Script " + resource + " is missing from the jar file. Build Nyala again");
       }
       return parse(new String(in.readAllBytes(), UTF_8));
     }

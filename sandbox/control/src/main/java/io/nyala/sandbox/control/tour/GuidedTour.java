@@ -9,10 +9,10 @@ import java.io.PrintStream;
 import java.sql.SQLException;
 
 /**
- * Demonstrates a sandbox with sample data by running statements as each sample user. The tour shows
- * which data each user sees, which data a query can skip, how rows are changed, and how external
- * data is imported. It also shows that queries survive the failure of a NameNode and of a
- * coordinator.
+ * Demonstrates a sandbox (Nyala's local test cluster) with sample data by running statements as
+ * each sample user. The tour shows which data each user sees, which data a query can skip, how rows
+ * are changed, and how external data is imported. It also shows that queries survive the failure of
+ * a NameNode and of a coordinator.
  */
 public final class GuidedTour {
   /** A query whose conditions allow both partition pruning and bucket pruning. */

@@ -15,9 +15,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The step of the tour that reads data from three outside sources: a local CSV file, a Kafka topic
- * and a relational database. The statement LAND copies the topic's new records into a table, and a
- * scheduled query repeats that statement. One query then joins the data of all three sources.
+ * The step of the guided tour (a demonstration for new users) that reads data from three outside
+ * sources: a local CSV file, a Kafka topic and a relational database. The statement LAND copies the
+ * topic's new records into a table, and a scheduled query repeats that statement. One query then
+ * joins the data of all three sources.
  */
 final class IncomingDataStep {
   static final String ACCOUNT = SandboxPrincipals.ETL;

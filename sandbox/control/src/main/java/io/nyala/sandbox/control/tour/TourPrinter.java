@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prints the texts of the tour: headings, explanations, statements and results, wrapped to the
- * width of a page.
+ * Prints the texts of the guided tour (a demonstration for new users): headings, explanations,
+ * statements and results, wrapped to the width of a page.
  */
 final class TourPrinter {
   private static final int LINE_WIDTH = 110;

@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * One of the sample users of the sandbox's guided tour. Runs statements over that user's own
- * connection and prints the results. A result counts as unexpected if a statement is wrongly
- * allowed, is wrongly denied, or reads other data than expected.
+ * One of the sample users in the guided tour, a demonstration that runs on a local test cluster.
+ * Runs statements over that user's own connection and prints the results. A result counts as
+ * unexpected if a statement is wrongly allowed, is wrongly denied, or reads other data than
+ * expected.
  */
 final class TourUser implements AutoCloseable {
   private static final int ROWS_SHOWN = 12;

@@ -82,9 +82,9 @@ public final class PolicyAdminClient {
   }
 
   /**
-   * Returns a client that retries failed requests for up to the given time, so that it outlasts a
-   * restart of the server. A request that changes something is retried only if no connection was
-   * established, so a change is never applied twice.
+   * Returns a client that retries failed requests for up to the given time, so that a request can
+   * succeed although the server restarts. A request that changes something is retried only if no
+   * connection was established, so a change is never applied twice.
    */
   public PolicyAdminClient withRetryDuration(Duration duration) {
     return new PolicyAdminClient(baseUri, authorization, client, duration);

@@ -96,8 +96,8 @@ public final class PolicyCacheFile {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       log.error(
-          "The outdated policy cache {} cannot be deleted. Delete it by hand; otherwise its"
-              + " outdated policies will be enforced if this process restarts while the policy"
+          "The outdated policy cache {} cannot be deleted. Delete it by hand; otherwise this"
+              + " process will enforce the outdated policies if it restarts while the policy"
               + " admin is unreachable",
           file,
           e);

@@ -4,7 +4,9 @@ import io.nyala.security.ranger.policy.PolicySet;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Downloads policies. Only {@code PolicyRefresher} calls it, from one thread at a time. */
+/**
+ * Downloads policies. Only {@code PolicyRefresher} calls this interface, from one thread at a time.
+ */
 public interface PolicySource {
   /**
    * Returns the policies and roles if either is newer than the known version; empty if nothing

@@ -19,9 +19,9 @@ import javax.net.ssl.TrustManagerFactory;
 /**
  * Enforces TLS between the policy admin (the server that stores policies) and its clients. SPNEGO
  * authenticates the client to the policy admin, but does not protect the downloaded content.
- * Without TLS, an attacker on the network could replace the policies. Both sides therefore require
- * TLS for traffic that leaves the machine, unless {@code nyala.policy.admin.cleartext} is {@code
- * any}.
+ * Without TLS, an attacker on the network could replace the policies. The policy admin and its
+ * clients therefore require TLS for traffic that leaves the machine, unless {@code
+ * nyala.policy.admin.cleartext} is {@code any}.
  */
 public final class PolicyTls {
   private PolicyTls() {}

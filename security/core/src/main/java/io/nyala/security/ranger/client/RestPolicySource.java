@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * server, Ranger Admin. This class uses the protocol of Ranger's plugins: {@code
  * /service/plugins/secure/policies/download/{service}} and {@code
  * /service/roles/secure/download/{service}} with SPNEGO. Status 304 or 204 means that nothing
- * changed. Keeps the session cookie, so that later polls skip the SPNEGO handshake. Not
+ * changed. This class keeps the session cookie, so that later polls skip the SPNEGO handshake. Not
  * thread-safe.
  */
 public final class RestPolicySource implements PolicySource {
@@ -97,9 +97,9 @@ public final class RestPolicySource implements PolicySource {
     try {
       return fetchChanges(knownPolicyVersion, knownRoleVersion);
     } catch (IOException | RuntimeException e) {
-      // Forget all earlier downloads, so that the next call downloads everything. This is needed
-      // because the failed call may have stored data that the caller never
-      // received. Also, a server that was down may come back with a restored database.
+      // Forget all earlier downloads, so that the next call downloads everything. The failed call
+      // may have stored data that the caller never received. Also, a server that was down may come
+      // back with a restored database.
       lastPolicies = null;
       lastRoles = null;
       lastTags = null;
@@ -125,9 +125,7 @@ public final class RestPolicySource implements PolicySource {
             lastPolicies == null ? null : lastPolicies.getPolicyUpdateTime());
     if (policies != null && roles == null) {
       // A role version can be reused after a restore, and roles have no update time to compare.
-      // Each
-      // change of a role also updates the policies, so reload the roles whenever the policies
-      // changed.
+      // Every role change also updates the policies, so the roles are reloaded with the policies.
       roles = downloadIfChanged(ROLES_PATH, "lastKnownRoleVersion", -1, null);
     }
     if (policies != null) {
@@ -160,7 +158,7 @@ public final class RestPolicySource implements PolicySource {
   }
 
   /**
-   * Downloads the tags if there are tag-based policies. This is a separate request, because a
+   * Downloads the tags if there are tag-based policies. The tags need a separate request, because a
    * Ranger Admin can have new tags without new policies. Returns whether new tags were downloaded.
    */
   private boolean fetchTags(ServicePolicies policies) throws IOException, InterruptedException {

@@ -11,11 +11,12 @@ import org.apache.ranger.plugin.resourcematcher.RangerDefaultResourceMatcher;
 import org.apache.ranger.plugin.resourcematcher.RangerURLResourceMatcher;
 
 /**
- * Ranger's matcher for URLs, corrected for JDBC URLs. Ranger assumes that the first colon of a URL
- * is followed by two slashes (RangerURLResourceMatcher.getScheme). JDBC URLs do not have that form.
- * With Ranger's matcher, a policy for {@code jdbc:postgresql://db1:5432/*} would therefore never
- * apply if the policy is marked as recursive (covering sub-paths). The same holds for every JDBC
- * URL with a wildcard.
+ * Matches URLs against the URL patterns of policies like Ranger's matcher, but also handles JDBC
+ * URLs. Ranger assumes that the first colon of a URL is followed by two slashes
+ * (RangerURLResourceMatcher.getScheme). JDBC URLs do not have that form. With Ranger's matcher, a
+ * policy for {@code jdbc:postgresql://db1:5432/*} would therefore never apply if the policy is
+ * marked as recursive (covering sub-paths). Every other JDBC URL with a wildcard has the same
+ * problem.
  */
 public final class JdbcAwareUrlMatcher extends RangerURLResourceMatcher {
   private final RangerDefaultResourceMatcher jdbcMatcher = new RangerDefaultResourceMatcher();

@@ -60,9 +60,9 @@ public final class PolicyHardening {
   private static final Logger log = LoggerFactory.getLogger(PolicyHardening.class);
 
   /**
-   * Ranger's evaluator for IP address conditions, which is the only supported evaluator. It needs
-   * neither a script engine nor external data, and it reports no match for a value that it cannot
-   * parse.
+   * Ranger's evaluator for IP address conditions, which is the only supported evaluator. This
+   * evaluator needs neither a script engine nor external data, and it reports no match for a value
+   * that it cannot parse.
    */
   static final String IP_EVALUATOR_CLASS =
       "org.apache.ranger.plugin.conditionevaluator.RangerIpMatcher";
@@ -123,7 +123,7 @@ public final class PolicyHardening {
         setUnevaluableMasksToNull(policy.getDataMaskPolicyItems(), isUnevaluable));
     if (!causes.isEmpty()) {
       log.warn(
-          "Policy {} ({}) cannot be evaluated because of {}. Its grants are ignored, and"
+          "Policy {} ({}) cannot be evaluated because of {}. The policy's grants are ignored, and"
               + " its restrictions always apply",
           policy.getId(),
           policy.getName(),
@@ -165,8 +165,9 @@ public final class PolicyHardening {
   }
 
   /**
-   * Rewrites a policy with macros in its resource names so that it grants nothing. Its denials, row
-   * filters and masks become denials on every name to which the macros could expand.
+   * Rewrites a policy with macros in its resource names so that the policy grants nothing. The
+   * policy's denials, row filters and masks become denials on every name to which the macros could
+   * expand.
    */
   private static void denyPossibleMatches(RangerPolicy policy) {
     List<RangerPolicyItem> denyItems = new ArrayList<>(policy.getDenyPolicyItems());
@@ -243,8 +244,8 @@ public final class PolicyHardening {
   }
 
   private boolean isEvaluable(RangerPolicyItemCondition condition) {
-    // A condition without values counts as not evaluable, because Ranger's matchers would accept
-    // every user for it.
+    // A condition without values counts as not evaluable, because Ranger's matchers would treat it
+    // as true for every user.
     return evaluableConditionTypes.contains(condition.getType())
         && !condition.getValues().isEmpty()
         && condition.getValues().stream().noneMatch(String::isBlank);

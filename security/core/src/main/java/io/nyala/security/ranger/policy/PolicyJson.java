@@ -18,8 +18,9 @@ import org.apache.ranger.plugin.model.RangerServiceDef;
 import org.apache.ranger.plugin.util.ServiceDefUtil;
 
 /**
- * Defines the JSON form of Ranger's model for downloads and storage: dates are epoch milliseconds,
- * and nulls are omitted.
+ * Reads and writes Ranger's policies, roles and tags as JSON for downloads and storage. Dates are
+ * epoch milliseconds, and nulls are omitted. This class also loads service definitions and lists
+ * the parts of a policy.
  */
 public final class PolicyJson {
   private static final ObjectMapper MAPPER =
@@ -32,7 +33,7 @@ public final class PolicyJson {
 
   private PolicyJson() {}
 
-  /** Returns the shared mapper. It is thread-safe; do not change its configuration. */
+  /** Returns the shared mapper. The mapper is thread-safe; do not change its configuration. */
   public static ObjectMapper mapper() {
     return MAPPER;
   }

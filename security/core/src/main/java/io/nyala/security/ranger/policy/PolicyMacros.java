@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Expands the macros in the texts of row filters and masks, such as <code>${{USER._name}}</code>.
- * For Ranger a macro is JavaScript, which a script engine evaluates. Nyala has no script engine.
- * This class expands macros that return the user's name, groups, roles or attributes, and refuses a
- * row filter or mask that contains any other macro.
+ * Ranger treats a macro as JavaScript and evaluates it with a script engine. Nyala has no script
+ * engine. This class expands macros that return the user's name, groups, roles or attributes, and
+ * refuses a row filter or mask that contains any other macro.
  *
  * <p>Ranger inserts values without escaping them. This class prevents SQL injection through a
  * value. Inside a string literal, values are escaped. Outside a literal, a macro is accepted only

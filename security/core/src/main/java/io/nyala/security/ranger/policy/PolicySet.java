@@ -38,12 +38,12 @@ public record PolicySet(
    */
   public static final String EDITORS_ARE_USER_NAMES_KEY = "nyala.policy.editors";
 
-  /** Creates a set without attributes of users. */
+  /** Creates a policy set without user attributes. */
   public PolicySet(ServicePolicies policies, RangerRoles roles, @Nullable ServiceTags tags) {
     this(policies, roles, tags, null);
   }
 
-  /** Creates a set without tags. */
+  /** Creates a policy set without tags and without user attributes. */
   public PolicySet(ServicePolicies policies, RangerRoles roles) {
     this(policies, roles, null);
   }
@@ -166,8 +166,8 @@ public record PolicySet(
   }
 
   /**
-   * Returns a version that changes whenever policies, roles, tags or attributes change. It is the
-   * sum of their four versions, each of which only grows.
+   * Returns a version that changes whenever policies, roles, tags or attributes change. The result
+   * is the sum of their four versions, and none of these versions ever decreases.
    */
   public long version() {
     return LongStream.of(policyVersion(), roleVersion(), tagVersion(), attributeVersion())
@@ -178,8 +178,8 @@ public record PolicySet(
   /**
    * Returns a number that identifies this state of the policies, for use in cache keys. A {@link
    * #version} can be reused after the policy database is restored from a backup. The returned
-   * number also includes the times at which the policies and the tags were last updated, so a
-   * restore does not repeat it.
+   * number also includes the times at which the policies and the tags were last updated, so
+   * different policies do not get the same number after a restore.
    */
   public long fingerprint() {
     return version()

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds Ranger's service definition for tag-based policies, which has the id 100. The definition
  * contains the access types and masks of all components. A component is a service type, such as
- * Hive, whose resources can have tags. Each name is prefixed with its component: {@code
- * hive:select}.
+ * Hive, whose resources can have tags. The name of each access type and mask is prefixed with its
+ * component: {@code hive:select}.
  */
 public final class TagServiceDefinition {
   /** Name of Ranger's service definition for tags. */

@@ -18,7 +18,7 @@ import org.apache.ranger.plugin.model.RangerPolicy;
 import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
 
 /**
- * Reads and changes policies for REST requests, after checking that the caller is allowed to.
+ * Reads and changes policies for REST requests, after checking the caller's permissions.
  *
  * <p>Administrators may read and change all policies. A delegated administrator is a user who may
  * grant privileges on a resource. Such a user may read and change the policies of that resource. A
@@ -39,13 +39,13 @@ import org.apache.ranger.plugin.model.RangerPolicy.RangerPolicyResource;
  * <p>A row filter or custom mask is a SQL expression. The expression can read every column of the
  * protected table. A delegated administrator who writes such an expression must therefore have the
  * right to grant on the whole table. The expression may read another table only if the policy's
- * last editor may read that table; coordinators check this. For policies of security zones see
- * {@link ZonePermissions}.
+ * last editor may read that table; coordinators enforce this rule. For policies of security zones
+ * see {@link ZonePermissions}.
  */
 public final class AuthorizedPolicies {
   /**
-   * A delegated administrator may edit a policy only if it has at most this many resources. Each
-   * combination of database, table and column names counts as one resource. The limit is high
+   * A delegated administrator may edit a policy only if the policy has at most this many resources.
+   * Each combination of database, table and column names counts as one resource. The limit is high
    * enough for any policy that a person writes by hand.
    */
   private static final int MAX_RESOURCES_PER_DELEGATED_POLICY = 1_000;
@@ -152,8 +152,8 @@ public final class AuthorizedPolicies {
   }
 
   /**
-   * Checks that the caller may write a policy and returns the caller's name. The change is audited
-   * before it happens.
+   * Checks that the caller may write a policy and returns the caller's name. The audit record is
+   * written before the change is made.
    */
   public String requirePermission(HttpServletRequest request, String action, RangerPolicy policy) {
     return authorization.requireEditPermission(

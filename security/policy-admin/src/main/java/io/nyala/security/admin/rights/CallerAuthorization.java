@@ -175,7 +175,8 @@ public final class CallerAuthorization {
       throw PolicyAdminException.forbidden(
           "The principal "
               + principal
-              + " is not allowed to change privileges and roles on behalf of users. If it belongs to a coordinator, add it to "
+              + " is not allowed to change privileges and roles on behalf of users. If the"
+              + " principal belongs to a coordinator, add it to "
               + PolicyAdminKeys.COORDINATOR_PRINCIPALS.name()
               + " in the policy admin's configuration");
     }

@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DelegatedAdministration {
   /**
-   * Placeholders that a policy can use instead of a user name. They stand for the current user and
-   * for the owner of the resource. This server does not know who owns a resource, so either
-   * placeholder might mean any user.
+   * Placeholders that a policy can use instead of a user name. The two placeholders stand for the
+   * current user and for the owner of the resource. This server does not know who owns a resource,
+   * so either placeholder might mean any user.
    */
   private static final List<String> USER_PLACEHOLDERS = List.of("{USER}", "{OWNER}");
 
@@ -111,7 +111,8 @@ final class DelegatedAdministration {
 
     /**
      * Returns whether a policy item (one rule of a policy) might apply to the user. An item with a
-     * user placeholder is assumed to apply. This is the safe choice for items that restrict access.
+     * user placeholder is assumed to apply. This assumption is the safe choice for items that
+     * restrict access.
      */
     boolean mightBeCoveredBy(RangerPolicyItem item) {
       return isCoveredBy(item) || item.getUsers().stream().anyMatch(USER_PLACEHOLDERS::contains);
@@ -160,7 +161,8 @@ final class DelegatedAdministration {
     resourceNames.values().removeIf("*"::equals);
     boolean isLeaf = resourceNames.containsKey("column") || resourceNames.containsKey("udf");
     // Wildcard policies do not apply to the system database, which contains the audit tables. Only
-    // policies that name that database explicitly can give the right to grant access to it.
+    // policies that name that database explicitly can give the right to grant access to the
+    // database.
     boolean isSystemDatabase =
         SystemDatabase.isSystemDatabase(String.valueOf(resource.get("database")));
     Set<String> undelegatedAccesses = new HashSet<>(accesses);

@@ -31,8 +31,8 @@ public final class PolicyGrants {
   private static final int MAX_WRITE_ATTEMPTS = 5;
 
   /**
-   * Maximum length of a generated policy name. It leaves room for a numeric suffix that makes the
-   * name unique.
+   * Maximum length of a generated policy name. The limit leaves room for a numeric suffix that
+   * makes the name unique.
    */
   private static final int MAX_NAME_LENGTH = 240;
 
@@ -89,8 +89,8 @@ public final class PolicyGrants {
         || PRINCIPAL_KINDS.stream()
             .allMatch(kind -> requestedPrincipals(kind, request).isEmpty())) {
       throw PolicyAdminException.invalid(
-          "The request needs a resource, at least one access type, and at least one user, group"
-              + " or role to grant the access to or revoke it from");
+          "The request needs a resource, at least one access type, and at least one grantee"
+              + " (user, group or role)");
     }
   }
 
@@ -154,8 +154,8 @@ public final class PolicyGrants {
   }
 
   /**
-   * Reads, changes and writes the policy of the request's resource. Repeats this if another user
-   * changed the policy in the meantime.
+   * Reads, changes and writes the policy of the request's resource. Repeats these steps if another
+   * user changed the policy in the meantime.
    */
   private void changePolicyWithRetries(
       String service, GrantRevokeRequest request, String grantor, PolicyChange change) {
@@ -265,8 +265,8 @@ public final class PolicyGrants {
 
   /**
    * Adds privileges for one principal. Privileges with the grant option and privileges without it
-   * are kept in separate items (rules) of the policy. They cannot share an item, because Ranger's
-   * grant option applies to all privileges of an item.
+   * are kept in separate items (rules) of the policy. The two kinds cannot share an item, because
+   * Ranger's grant option applies to all privileges of an item.
    */
   private static void grant(
       RangerPolicy policy, PrincipalKind kind, String name, GrantRevokeRequest request) {
@@ -339,8 +339,8 @@ public final class PolicyGrants {
 
   /**
    * Returns the granted access types ({@code accesses}) without the revoked ones ({@code types}).
-   * The access type ALL is first expanded to the access types that it implies, so that a single one
-   * can be removed. ALL does not imply {@code tempudfadmin}.
+   * The access type ALL is first expanded to the access types that it implies, so that a single
+   * access type can be removed from ALL. ALL does not imply {@code tempudfadmin}.
    */
   private static Set<String> withoutAccessTypes(
       List<RangerPolicyItemAccess> accesses, Set<String> types) {

@@ -35,8 +35,8 @@ public final class RoleGrants {
             && orEmpty(request.getGroups()).isEmpty()
             && orEmpty(request.getRoles()).isEmpty())) {
       throw PolicyAdminException.invalid(
-          "The request needs the roles to grant or revoke, and at least one user, group or"
-              + " role to grant them to or revoke them from");
+          "The request needs the roles to grant or revoke, and at least one grantee (user, group"
+              + " or role)");
     }
   }
 
@@ -82,7 +82,7 @@ public final class RoleGrants {
         .anyMatch(item -> item.getRoles().stream().anyMatch(affectedRoles::contains));
   }
 
-  /** Returns the role and all roles that contain it. */
+  /** Returns the role and all roles of which it is a direct or indirect member. */
   private Set<String> roleAndAncestors(String role) {
     Set<String> found = new HashSet<>(Set.of(role));
     List<RangerRole> roles = store.roles().all();

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates requests. Clients log in with Kerberos ({@code Authorization: Negotiate}). If an
- * LDAP directory is configured, they can send a user name and password instead. Every failed login
- * gets status 401.
+ * LDAP directory is configured, clients can send a user name and password instead. Every failed
+ * login gets status 401.
  *
  * <p>After a Kerberos login, the client gets a signed cookie, so that clients that poll for
  * policies need no further handshakes. The cookie is accepted for reads only.
@@ -54,8 +54,8 @@ public final class SpnegoFilter implements Filter {
   private static final int MAX_TOKEN_LENGTH = 64 << 10;
 
   /**
-   * Name of Ranger's header for preventing cross-site request forgery. Only its presence is
-   * checked.
+   * Name of Ranger's header for preventing cross-site request forgery. This filter checks only that
+   * the header is present, and ignores its value.
    */
   private static final String XSRF_HEADER = "X-XSRF-HEADER";
 

@@ -19,8 +19,8 @@ import org.apache.ranger.plugin.model.RangerSecurityZone;
  *   <li>row filters and custom masks, because their SQL expressions could read tables outside the
  *       zone,
  *   <li>policies that explicitly list the system database, which holds the audit tables. A zone for
- *       a database pattern such as {@code s*} can include that database by accident. The zone's
- *       administrators must not gain control of the audit tables that way.
+ *       a database pattern such as {@code s*} can include that database by accident. Such a pattern
+ *       must not give the zone's administrators control of the audit tables.
  * </ul>
  *
  * @param zones all existing zones

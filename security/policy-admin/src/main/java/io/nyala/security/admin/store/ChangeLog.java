@@ -22,7 +22,7 @@ final class ChangeLog {
   private ChangeLog() {}
 
   /**
-   * One change.
+   * Describes one change of a service.
    *
    * @param type one of the constants of {@link RangerPolicyDelta}
    * @param policyId 0 if the change did not concern a policy
@@ -74,8 +74,8 @@ final class ChangeLog {
   /**
    * Returns the differences between two versions of a service's policies. The list has one entry
    * for each changed policy, and the most recently changed policy comes last. Returns an empty
-   * Optional if the differences are not known. That happens if something other than policies
-   * changed, or if the log does not reach back far enough.
+   * Optional if the differences are not known. The differences are unknown if something other than
+   * policies changed, or if the log no longer contains all changes since the known version.
    */
   static Optional<List<RangerPolicyDelta>> deltasBetween(
       Connection connection, String service, long knownVersion, long currentVersion)
@@ -84,7 +84,8 @@ final class ChangeLog {
     long changeCount = 0;
     try (PreparedStatement query =
         connection.prepareStatement(
-            "SELECT c.service_version, c.change_type, r.json FROM policy_change c LEFT JOIN revision"
+            "SELECT c.service_version, c.change_type, r.json FROM policy_change c LEFT JOIN"
+                + " revision"
                 + " r ON r.kind = 'policy' AND r.id = c.policy_id AND r.version = c.policy_version"
                 + " WHERE c.service = ? AND c.service_version > ? ORDER BY c.service_version")) {
       query.setString(1, service);
@@ -125,8 +126,8 @@ final class ChangeLog {
   }
 
   /**
-   * Returns the version of a service's policies at a given time; 0 if the log does not reach back
-   * that far.
+   * Returns the version of a service's policies at a given time; 0 if the log has no change at or
+   * before that time.
    */
   static long versionAt(Connection connection, String service, long timeMillis)
       throws SQLException {

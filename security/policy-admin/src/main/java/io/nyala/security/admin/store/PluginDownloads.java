@@ -61,8 +61,8 @@ public final class PluginDownloads {
    * Returns the policies of a service, like {@link #policies(String, long, boolean)}. The plugin
    * counts as up to date only if both its version and its update time match.
    *
-   * @param knownUpdateMillis when the policies that the plugin has were last changed; null if the
-   *     plugin sent none
+   * @param knownUpdateMillis the time of the last change of the plugin's policies, in epoch
+   *     milliseconds; null if the plugin sent no time
    */
   public Optional<ServicePolicies> policies(
       String name, long knownVersion, @Nullable Long knownUpdateMillis, boolean acceptsDeltas) {
@@ -253,8 +253,8 @@ public final class PluginDownloads {
    * Returns the tags of a service's resources, like {@link #tags(String, long)}. The plugin counts
    * as up to date only if both its version and its update time match.
    *
-   * @param knownUpdateMillis when the tags that the plugin has were last changed; null if the
-   *     plugin sent none
+   * @param knownUpdateMillis the time of the last change of the plugin's tags, in epoch
+   *     milliseconds; null if the plugin sent no time
    */
   public Optional<ServiceTags> tags(
       String name, long knownVersion, @Nullable Long knownUpdateMillis) {

@@ -214,8 +214,9 @@ public final class Policies {
 
   /**
    * Deletes the policies with the ids in {@code deleted}, then stores the policies in {@code
-   * drafts}. Each draft replaces the existing policy with the same id or name, if there is one.
-   * Runs within the caller's transaction, so the caller can inspect the result and then roll back.
+   * drafts}. A draft is a policy that an administrator tests before saving it. Each draft replaces
+   * the existing policy with the same id or name, if there is one. Runs within the caller's
+   * transaction, so the caller can inspect the result and then roll back.
    */
   void applyDraft(
       Connection connection, List<RangerPolicy> drafts, Collection<Long> deleted, String user)

@@ -2,7 +2,10 @@ package io.nyala.security.admin.store;
 
 import java.util.List;
 
-/** An error of a REST request, with its HTTP status. The client sees the message. */
+/**
+ * Reports that a REST request failed, and carries the HTTP status for the response. The client sees
+ * the message.
+ */
 public final class PolicyAdminException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,8 @@ import javax.sql.DataSource;
 import org.apache.ranger.plugin.util.RangerPurgeResult;
 
 /**
- * Stores policies and related objects in a database. Gives access to one sub-store for each kind of
- * object. Thread-safe.
+ * Stores policies and related objects in a database. Each kind of object, such as roles or tags,
+ * has its own class, which a getter of this class returns. Thread-safe.
  */
 public final class PolicyStore {
   private final PolicyTransactions transactions;

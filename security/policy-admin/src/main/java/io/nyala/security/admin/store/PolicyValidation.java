@@ -27,11 +27,13 @@ import org.apache.ranger.plugin.util.ServiceDefUtil;
 /**
  * Finds mistakes in policies that Ranger's own validator does not detect: unknown names, wildcards
  * in places that do not support them, and conditions that cannot be evaluated. The policy engine
- * would accept such a policy without an error, but would not enforce all that its author intended.
+ * would accept such a policy without an error, but would not enforce everything that the policy's
+ * author intended.
  */
 final class PolicyValidation {
   private static final String UNSUPPORTED_MACRO_MESSAGE =
-      "the expression contains an unsupported ${{...}} macro. The supported macros are '${{USER._name}}',"
+      "the expression contains an unsupported ${{...}} macro. The supported macros are"
+          + " '${{USER._name}}',"
           + " '${{USER.attribute}}', ${{GET_USER_ATTR_Q('attribute')}},"
           + " ${{GET_UG_NAMES_Q()}}, ${{GET_UR_NAMES_Q()}} and"
           + " ${{GET_UG_ATTR_Q('attribute')}}";
@@ -50,9 +52,8 @@ final class PolicyValidation {
    */
   PolicyValidation(RangerServiceDef definition, Collection<String> knownRoles) {
     // A service definition describes its resources three times: for access policies, for masks and
-    // for row filters. The descriptions for masks and row filters omit some properties. normalize()
-    // fills in the
-    // omitted properties from the description for access policies, as Ranger's policy engine does.
+    // for row filters. The descriptions for masks and row filters omit some properties. Like
+    // Ranger's engine, normalize() copies these from the description for access policies.
     this.serviceDef = ServiceDefUtil.normalize(PolicyJson.copy(definition, RangerServiceDef.class));
     this.serviceDefHelper = new RangerServiceDefHelper(serviceDef, false);
     this.knownRoles = Set.copyOf(knownRoles);
@@ -94,7 +95,8 @@ final class PolicyValidation {
     items.addAll(policy.getRowFilterPolicyItems());
     if (items.stream().anyMatch(PolicyValidation::hasNull) || hasNull(policy.getConditions())) {
       throw PolicyAdminException.invalid(
-          "The policy contains a null item, user, group, role, access or condition. Remove the null from its list");
+          "The policy contains a null item, user, group, role, access or condition. Remove the"
+              + " null from its list");
     }
   }
 
@@ -314,7 +316,8 @@ final class PolicyValidation {
     } else if (type.endsWith(RangerPolicy.MASK_TYPE_CUSTOM)
         && isBlank(item.getDataMaskInfo().getValueExpr())) {
       errors.add(
-          "dataMaskPolicyItems: the mask type CUSTOM needs a mask expression in the field valueExpr");
+          "dataMaskPolicyItems: the mask type CUSTOM needs a mask expression in the field"
+              + " valueExpr");
     } else if (!PolicyMacros.hasOnlySupportedMacros(item.getDataMaskInfo().getValueExpr())) {
       errors.add("dataMaskPolicyItems: " + UNSUPPORTED_MACRO_MESSAGE);
     }

@@ -94,7 +94,7 @@ final class RangerStoreAdapter {
   /**
    * Returns a normalized service definition. A definition describes its resources separately for
    * access policies, masks and row filters. The descriptions for masks and row filters omit some
-   * properties. Normalizing fills these in from the description for access policies.
+   * properties. Normalizing copies the omitted properties from the description for access policies.
    *
    * <p>Ranger derives the resource hierarchy (database, table, column) from a definition once, and
    * caches the hierarchy until the process ends. The definition must therefore be normalized before

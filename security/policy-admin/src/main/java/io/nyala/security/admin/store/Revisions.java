@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The database table with the history of all objects in the policy store, one {@link Revision} per
- * row. Rows are added and purged, but never changed.
+ * Reads and writes the database table that holds the history of all objects in the policy store,
+ * with one {@link Revision} per row. Rows are added and purged, but never changed.
  */
 final class Revisions {
   private static final String COLUMNS =

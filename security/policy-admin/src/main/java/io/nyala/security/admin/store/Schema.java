@@ -47,7 +47,8 @@ final class Schema {
     }
     if (appliedSteps > UPGRADE_STEPS.size()) {
       throw new SQLException(
-          "The policy database cannot be used, because it was upgraded by a later release of Nyala (schema version "
+          "The policy database cannot be used, because it was upgraded by a later release of"
+              + " Nyala (schema version "
               + appliedSteps
               + "; this release supports up to "
               + UPGRADE_STEPS.size()
@@ -89,13 +90,15 @@ final class Schema {
         connection,
         "ALTER TABLE entity ADD COLUMN IF NOT EXISTS signature VARCHAR(64) DEFAULT '' NOT NULL",
         "CREATE INDEX IF NOT EXISTS entity_signature ON entity (kind, service, signature)",
-        "CREATE TABLE IF NOT EXISTS revision (kind VARCHAR(16) NOT NULL, id BIGINT NOT NULL, version"
+        "CREATE TABLE IF NOT EXISTS revision (kind VARCHAR(16) NOT NULL, id BIGINT NOT NULL,"
+            + " version"
             + " BIGINT NOT NULL, service VARCHAR(256) NOT NULL, action VARCHAR(8) NOT NULL, author"
             + " VARCHAR(256) NOT NULL, time_millis BIGINT NOT NULL, json TEXT NOT NULL, PRIMARY KEY"
             + " (kind, id, version))",
         "CREATE INDEX IF NOT EXISTS revision_time ON revision (kind, service, time_millis)",
         "CREATE TABLE IF NOT EXISTS policy_change (service VARCHAR(256) NOT NULL, service_version"
-            + " BIGINT NOT NULL, change_type INT NOT NULL, policy_id BIGINT NOT NULL, policy_version"
+            + " BIGINT NOT NULL, change_type INT NOT NULL, policy_id BIGINT NOT NULL,"
+            + " policy_version"
             + " BIGINT NOT NULL, time_millis BIGINT NOT NULL, PRIMARY KEY (service,"
             + " service_version))",
         // Ids up to 1000 are reserved for Ranger's built-in service definitions.
@@ -110,7 +113,9 @@ final class Schema {
     }
   }
 
-  /** Records the state of an existing object as the start of its history. */
+  /**
+   * Records the current state of an existing object as the first revision in the object's history.
+   */
   private static void recordInitialState(
       Connection connection, String kind, long id, String service, String json)
       throws SQLException {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores tags. A tag is a label, such as PII, on a database, table or column. Tag-based policies
  * select resources by their tags. Changes arrive in batches, in the format of Ranger's TagSync
- * tool. If several resources have the same tag, the tag is stored once for each of them.
+ * tool. If several resources have the same tag, the tag is stored once for each resource.
  */
 public final class Tags {
   private final PolicyTransactions transactions;
@@ -163,7 +163,8 @@ public final class Tags {
         || (request.getServiceResources() != null
             && request.getServiceResources().stream().anyMatch(Tags::hasNull))) {
       throw PolicyAdminException.invalid(
-          "The request contains a null tag, tag definition, list of tag ids, resource or resource value. Remove the null");
+          "The request contains a null tag, tag definition, list of tag ids, resource or resource"
+              + " value. Remove the null");
     }
   }
 
@@ -198,7 +199,8 @@ public final class Tags {
           throw PolicyAdminException.invalid(
               "tags: "
                   + tag.getType()
-                  + " is not a valid tag type. Use 1 to 255 characters, and only letters, digits, spaces and the characters _ . @ -");
+                  + " is not a valid tag type. Use 1 to 255 characters, and only letters, digits,"
+                  + " spaces and the characters _ . @ -");
         }
         requestedDefinitions.computeIfAbsent(
             tag.getType(), name -> new RangerTagDef(name, "nyala"));
@@ -272,7 +274,8 @@ public final class Tags {
     }
     if (isBlank(resource.getGuid())) {
       throw PolicyAdminException.invalid(
-          "serviceResources: each resource needs either the field resourceElements or the field guid");
+          "serviceResources: each resource needs either the field resourceElements or the field"
+              + " guid");
     }
     Optional<TaggedResource> existing =
         Tables.TAGGED_RESOURCES
